@@ -12,6 +12,7 @@ import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.Operations;
 import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.Txn;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.lease.LeaseOperations;
 import io.stele.machine.record.MachineLimits;
@@ -44,6 +45,7 @@ final class Commands {
     private final SessionTable sessions;
     private final AlarmRules alarmRules;
     private final Operations operations;
+    private final Txn txn;
     private final TokenTable tokens;
     private final Compactor compactor;
     private final PrincipalEntry principals = new PrincipalEntry();
@@ -70,6 +72,7 @@ final class Commands {
         sessions = state.sessions;
         alarmRules = state.alarmRules;
         operations = state.operations;
+        txn = state.txn;
         tokens = state.tokens;
         compactor = state.compactor;
     }
@@ -103,6 +106,26 @@ final class Commands {
     /** No client can propose an internal request type. Any other plain command was admitted without credentials. */
     private static Principal impliedPrincipal(RequestType type) {
         return type.permission() == Permission.INTERNAL ? Principal.INTERNAL : Principal.ANONYMOUS;
+    }
+
+    /** In a probe: what {@link #apply} would read if it ran now. */
+    void fetch(long logIndex, byte entryType, DirectBuffer buffer, int offset, int length, boolean isAwaited) {
+        RequestType type = RequestType.of(buffer, offset);
+        int requestLength = PrincipalEntry.requestLength(entryType, buffer, offset, length);
+        sequence.wrap(buffer, offset, requestLength).next();
+        boolean isInSession = SessionTable.concerns(type, sequence);
+        if (isInSession) {
+            space.prefetcher.probe.attempt(() -> sessions.look(sequence));
+        }
+        boolean hasReply = isAwaited || isInSession;
+        switch (type) {
+            case PUT -> operations.fetchPut(sequence, hasReply);
+            case DELETE_RANGE -> operations.fetchDeleteRange(sequence, hasReply);
+            case TXN -> txn.fetch(buffer, offset, requestLength, hasReply);
+            case LEASE_GRANT, LEASE_REVOKE, LEASE_EXPIRE -> leaseOperations.fetch(sequence, logIndex);
+            case INDEX_BUILD -> indexes.operations().fetchBuild(sequence);
+            default -> {}
+        }
     }
 
     private void applyCommand(

@@ -10,6 +10,7 @@ import io.stele.machine.index.IndexesView;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.kv.CountsView;
 import io.stele.machine.kv.RecentCompactions;
+import io.stele.storage.page.Fetch;
 import org.agrona.DirectBuffer;
 
 /**
@@ -74,11 +75,17 @@ public interface MachineView {
     /** Client sessions that writes may name to be done exactly once. */
     long sessionCount();
 
-    /** How many of the next {@code count} entries are worth a {@link #prefetch}. */
-    int readAhead(int count);
+    /** Whether entries and reads should be probed with {@code fetch} before they run. */
+    boolean isCold();
 
-    /** Starts reading pages that a committed entry will need when it is applied. */
-    void prefetch(byte entryType, DirectBuffer buffer, int offset, int length);
+    /**
+     * Whether an entry, which need not be committed, could be applied now without waiting for the disk. If not, ask
+     * again when {@code fetch} has ended. Not during an apply.
+     *
+     * @param isAwaited whether a client of this member waits for the reply
+     */
+    boolean fetch(
+            long logIndex, byte entryType, DirectBuffer buffer, int offset, int length, boolean isAwaited, Fetch fetch);
 
     /** Sets the listener that is called for every change as it is applied. */
     void listener(ChangeListener listener);

@@ -14,11 +14,13 @@ import io.stele.machine.kv.RangeScan;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.kv.SortBudget;
+import io.stele.machine.kv.Txn;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.lease.LeaseOperations;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.request.RequestType;
+import io.stele.storage.page.Fetch;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import java.util.ArrayList;
@@ -46,6 +48,8 @@ public final class Reads {
     private final List<RangeScan> openScans = new ArrayList<>();
     private final List<RangeScan> spareScans = new ArrayList<>();
     private final Consumer<RangeScan> takeBack = this::release;
+    private final Txn txn;
+    private final RangeScan probed;
     private final RangeQuery pointQuery = new RangeQuery();
     private final KeyRecord record = new KeyRecord();
     private final RevisionView content = new RevisionView();
@@ -63,6 +67,8 @@ public final class Reads {
         authTable = state.authTable;
         systemOperations = state.systemOperations;
         sortBudget = new SortBudget(limits.sortedRowsMax());
+        txn = state.txn;
+        probed = new RangeScan(space, limits, sortBudget);
     }
 
     /**
@@ -109,6 +115,32 @@ public final class Reads {
         sequence.next();
         reply.lengthMax(limits.replyLengthMax());
         return leaseOperations.readTimeToLive(sequence, secondsLeft, reply);
+    }
+
+    /** Whether {@link #read} can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
+    public boolean fetch(DirectBuffer buffer, int offset, int length, int sliceBytes, Fetch fetch) {
+        return space.prefetcher.run(fetch, () -> {
+            sequence.wrap(buffer, offset, length).next();
+            switch (RequestType.of(sequence.templateId())) {
+                case RANGE -> fetchRange(sliceBytes);
+                case TXN -> txn.fetch(buffer, offset, length, true);
+                case SELECT -> indexes.queries().fetchFirst(sequence, sliceBytes);
+                default -> {}
+            }
+        });
+    }
+
+    private void fetchRange(int sliceBytes) {
+        RangeQuery query = probed.query();
+        query.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        KeyRange key = query.range();
+        long revision = query.revision <= 0 ? space.revision() : query.revision;
+        if (!key.isSingleKey()) {
+            probed.fetchFirst(sliceBytes);
+        } else if (revision <= space.revision() && revision >= space.compactRevision()) {
+            boolean wantsValue = !query.keysOnly && !query.countOnly;
+            space.prefetcher.key(key.buffer(), key.keyOffset(), key.keyLength(), revision, wantsValue);
+        }
     }
 
     /** Creates a reader of past changes. */

@@ -19,6 +19,7 @@ import io.stele.machine.kv.VersionSummary;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
+import io.stele.storage.page.Fetch;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.Crc32c;
 import org.agrona.DirectBuffer;
@@ -219,17 +220,23 @@ public final class StateMachine implements MachineView {
     }
 
     @Override
-    public int readAhead(int count) {
-        return state.store.pageCache().readAhead(count);
+    public boolean isCold() {
+        return state.space.prefetcher.probe.isCold();
     }
 
     @Override
-    public void prefetch(byte entryType, DirectBuffer buffer, int offset, int length) {
+    public boolean fetch(
+            long logIndex,
+            byte entryType,
+            DirectBuffer buffer,
+            int offset,
+            int length,
+            boolean isAwaited,
+            Fetch fetch) {
         EntryLevel.require(entryType, buffer, offset, length, state.limits.featureLevelMax());
-        if (entryType == COMMAND || entryType == PrincipalEntry.TYPE) {
-            state.space.prefetcher.forPuts(
-                    buffer, offset, PrincipalEntry.requestLength(entryType, buffer, offset, length));
-        }
+        return (entryType != COMMAND && entryType != PrincipalEntry.TYPE)
+                || state.space.prefetcher.run(
+                        fetch, () -> commands.fetch(logIndex, entryType, buffer, offset, length, isAwaited));
     }
 
     /** Applies an entry that has no checksum yet. */

@@ -3,6 +3,7 @@ package io.stele.machine;
 import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.record.MachineMetadata;
+import io.stele.storage.page.Fetch;
 
 /** Removes compacted versions from this member. Its progress is local and changes no reply. */
 public final class Sweep {
@@ -26,6 +27,12 @@ public final class Sweep {
     /** Likewise; while space is short, no compacted version is left for later. */
     public int doBackgroundWork(int budget, boolean isSpaceShort) {
         return compactor.sweep(budget, reads.oldestScanRevision(), isSpaceShort);
+    }
+
+    /** Whether that can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
+    public boolean fetch(int budget, boolean isSpaceShort, Fetch fetch) {
+        return !space.prefetcher.probe.isCold()
+                || compactor.fetch(budget, reads.oldestScanRevision(), isSpaceShort, fetch);
     }
 
     /** Has the background work remove all compacted versions from this member, as a physical compaction does. */

@@ -2,7 +2,6 @@ package io.stele.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import org.junit.jupiter.api.AfterEach;
@@ -33,27 +32,6 @@ final class LargeStateTest {
         assertEquals(
                 2000, left.pairs().stream().filter(pair -> pair.lease() != 2).count());
         assertEquals(2000, left.count());
-    }
-
-    @Test
-    void shouldListTheSameInShorterSlicesWhileThePageCacheIsCold() {
-        for (int i = 0; i < 500; i++) {
-            fixture.ask(Request.put("key" + i, "value" + i));
-        }
-        Request sorted = Request.sorted("key", "kez", 0, 2, 0);
-        Reply warm = fixture.ask(Request.range("key", "kez"));
-        Reply warmSorted = fixture.ask(sorted);
-        fixture.disk.cold(true);
-        assertEquals(warm, fixture.ask(Request.range("key", "kez")));
-        assertEquals(warmSorted, fixture.ask(sorted));
-        int sliceCount = 1;
-        try (SlicedRead scan = fixture.startRead(Request.range("key", "kez"), 1 << 20)) {
-            for (; !scan.isDone(); sliceCount++) {
-                fixture.encoder.reset();
-                scan.next(fixture.encoder, 1 << 20);
-            }
-        }
-        assertEquals(8, sliceCount);
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.stele.machine.request.Route;
 import io.stele.machine.request.Router;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.Fetch;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.ApiError;
@@ -151,6 +152,18 @@ public final class MachineFixture implements AutoCloseable {
         encoder.reset();
         return machine.reads()
                 .read(requests.buffer(), 0, requests.encode(request, ++correlationId), sliceBytes, encoder);
+    }
+
+    /** Probes a request, as an entry or as a read. */
+    boolean fetch(Request request, Fetch fetch) {
+        int length = requests.encode(request, 1);
+        DirectBuffer buffer = requests.buffer();
+        if (machine.checks().validate(buffer, 0, length) != null) {
+            return true;
+        }
+        return route(length) == Route.PROPOSE
+                ? machine.fetch(machine.appliedIndex() + 1, StateMachine.COMMAND, buffer, 0, length, true, fetch)
+                : machine.reads().fetch(buffer, 0, length, Integer.MAX_VALUE, fetch);
     }
 
     /** Reads the rest of a range and joins the slices. */

@@ -18,7 +18,8 @@ public enum Decision {
     EXACTLY_ONCE(14),
     ROLLOUT(15),
     AUTH(16),
-    BACKUP(17);
+    BACKUP(17),
+    PAGE_CACHE(18);
 
     /** Part of the hash input: changing it changes every run. */
     final long salt;

@@ -36,7 +36,6 @@ public final class Simulation {
         options = new SimOptions(prng);
         workload = new Workload(options.workload);
         world = new World(options.settings, ports, options.workload.clientCount + 1, listener);
-        world.disk.cold(seed % 3 == 0);
     }
 
     /** Runs a seed. */

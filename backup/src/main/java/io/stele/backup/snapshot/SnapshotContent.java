@@ -9,6 +9,11 @@ public interface SnapshotContent extends AutoCloseable {
     /** The next bytes, at most {@link #PIECE_BYTES} and possibly none. They are valid until the next call. */
     Slice nextPiece();
 
+    /** Whether {@link #nextPiece} can run without waiting for the disk. If not, ask again in a later duty cycle. */
+    default boolean isReady() {
+        return true;
+    }
+
     boolean isDone();
 
     /** May be an estimate. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.index.KeyRecord;
+import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.label.LabelSource;
@@ -157,6 +158,19 @@ public final class IndexOperations {
         }
         markReady(index);
         catalog.save(index);
+    }
+
+    /** In a probe: the keys and values that {@link #build} reads. */
+    public void fetchBuild(MessageSequence request) {
+        Index index = catalog.building();
+        if (index != null) {
+            IndexBuildRequestDecoder build = new IndexBuildRequestDecoder()
+                    .wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+            int length = index.nextKey.length;
+            UnsafeBuffer from = new UnsafeBuffer(Arrays.copyOf(index.nextKey, length + 1)); // and an unbounded end
+            space.prefetcher.values(
+                    new KeyRange().wrap(from, 0, length, length, 1), build.entryLimit(), build.byteLimit());
+        }
     }
 
     /** Removes the next entries of a dropped index. Its markers are left to compaction. */

@@ -4,6 +4,7 @@ import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.record.MachineLimits;
+import io.stele.storage.page.Fetch;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.SelectRequestDecoder;
@@ -69,11 +70,31 @@ public final class IndexQueries {
         return scannedCount;
     }
 
+    /** In a probe, instead of {@link #open}: what the query's first slice reads. */
+    public void fetchFirst(MessageSequence request, int bytes) {
+        decoder.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        Selection selection = Selection.of(catalog, request.buffer(), decoder.limit());
+        if (selection.error() == null) {
+            SelectScan scan = new SelectScan(this, decoder, selection, space.revision());
+            if (scan.revision <= space.revision() && scan.revision >= space.compactRevision()) {
+                slice().fetch(scan, bytes);
+            }
+        }
+    }
+
+    boolean fetchSlice(SelectScan scan, Fetch fetch, int bytes) {
+        return !space.prefetcher.probe.isCold() || space.prefetcher.run(fetch, () -> slice().fetch(scan, bytes));
+    }
+
     void runSlice(SelectScan scan, ReplyEncoder reply, int bytes) {
+        slice().run(scan, reply, bytes);
+    }
+
+    private SelectSlice slice() {
         if (slice == null) {
             slice = new SelectSlice(tree, space, limits.selectStepsPerSlice());
         }
-        slice.run(scan, reply, bytes);
+        return slice;
     }
 
     void onClosed(SelectScan scan) {

@@ -60,6 +60,11 @@ final class IndexTree {
         return tree.get(key, 0, keyLength, value) ? value : null;
     }
 
+    /** In a probe: what adding or removing the entry reads. */
+    void fetch() {
+        tree.fetchForRemoval(key, 0, keyLength, 1);
+    }
+
     /** Like {@link #get}, for a {@link #putSought} that may come next and need not search again. */
     Slice seekForPut() {
         isFound = tree.seekForPut(key, 0, keyLength, value);

@@ -8,7 +8,9 @@ import io.stele.machine.label.LabelExtractor;
 import io.stele.machine.label.Labels;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.CacheProbe;
 import io.stele.storage.page.Slice;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -106,6 +108,40 @@ final class IndexWriter implements KeyObserver {
             if (stored != null && IndexDescriptor.markerRevision(stored) <= revision) {
                 tree.remove(stored);
             }
+        }
+    }
+
+    @Override
+    public void fetchChange(CacheProbe probe, DirectBuffer key, int offset, int length, Slice value) {
+        Index index = catalog.containing(key, offset, length);
+        if (index == null) {
+            return;
+        }
+        after.load(null);
+        if (value != null) {
+            boolean isParsed =
+                    extractor.extract(index.source(), value.buffer(), value.offset(), value.length(), labels);
+            after.encode(0, isParsed, labels, length - index.prefixLength());
+        }
+        Slice stored =
+                tree.at(index, IndexDescriptor.RECORDS, key, offset, length).get();
+        if (value != null && stored != null && after.hasContentOf(stored)) {
+            return;
+        }
+        before.load(stored);
+        tree.fetch();
+        for (LabelRecord record : List.of(before, after)) {
+            for (int i = record.computeTerms() - 1; i >= 0; i--) {
+                probe.attempt(tree.at(index, record.term(i), key, offset, length)::fetch);
+            }
+        }
+        tree.atMarker(key, offset, length).fetch();
+    }
+
+    @Override
+    public void fetchSwept(DirectBuffer key, int offset, int length) {
+        if (catalog.hasMarkers() && catalog.containing(key, offset, length) != null) {
+            tree.atMarker(key, offset, length).fetch();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.stele.machine.index;
 
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
+import io.stele.storage.page.Fetch;
 import io.stele.transport.codec.SelectRequestDecoder;
 import java.util.Arrays;
 
@@ -55,6 +56,11 @@ final class SelectScan implements SlicedRead {
         }
         queries.runSlice(this, reply, bytes);
         return !isDone;
+    }
+
+    @Override
+    public boolean fetch(Fetch fetch, int bytes) {
+        return queries.fetchSlice(this, fetch, bytes);
     }
 
     @Override

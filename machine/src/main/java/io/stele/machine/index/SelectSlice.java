@@ -3,6 +3,7 @@ package io.stele.machine.index;
 import io.stele.index.KeyRecord;
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.Prefetcher;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.RowCursor;
 import io.stele.machine.label.LabelExtractor;
@@ -45,6 +46,7 @@ final class SelectSlice {
     private long bytesEnd;
     private int stepCount;
     private int pairCount;
+    private int consideredCount;
 
     SelectSlice(IndexTree tree, KeySpace space, int stepsMax) {
         this.tree = tree;
@@ -56,20 +58,10 @@ final class SelectSlice {
 
     /** Writes one RangeReply of about {@code bytes}; none if the query continues and this slice has found nothing. */
     void run(SelectScan of, ReplyEncoder into, int bytes) {
-        scan = of;
-        index = of.selection.index();
         reply = into;
         bytesEnd = reply.length() + (long) bytes;
-        stepCount = 0;
-        pairCount = 0;
-        int at = reply.beginRange(scan.correlationId, scan.headerRevision, false);
-        key.putBytes(0, scan.nextKey);
-        if (candidates.open(index, scan.selection.selector(), scan.revision, suffixOf(scan.nextKey.length))) {
-            readCandidates();
-        } else {
-            scan.hasScanned = true;
-            readAllKeys();
-        }
+        int at = reply.beginRange(of.correlationId, of.headerRevision, false);
+        read(of);
         if (reply.isOverflowed()) {
             scan.isDone = true;
             reply.finish(scan.correlationId, scan.headerRevision);
@@ -80,6 +72,38 @@ final class SelectSlice {
             reply.endRange(at, pairCount, 0, false, true);
         } else {
             reply.cancel(at);
+        }
+    }
+
+    /** In a probe: runs the slice without a reply, and puts the query back where it was. */
+    void fetch(SelectScan of, int bytes) {
+        byte[] nextKey = of.nextKey;
+        long matchCount = of.matchCount;
+        boolean hasScanned = of.hasScanned;
+        reply = null;
+        bytesEnd = bytes;
+        try {
+            read(of);
+        } finally {
+            of.nextKey = nextKey;
+            of.matchCount = matchCount;
+            of.hasScanned = hasScanned;
+            of.isDone = false;
+        }
+    }
+
+    private void read(SelectScan of) {
+        scan = of;
+        index = of.selection.index();
+        stepCount = 0;
+        pairCount = 0;
+        consideredCount = 0;
+        key.putBytes(0, scan.nextKey);
+        if (candidates.open(index, scan.selection.selector(), scan.revision, suffixOf(scan.nextKey.length))) {
+            readCandidates();
+        } else {
+            scan.hasScanned = true;
+            readAllKeys();
         }
     }
 
@@ -97,7 +121,7 @@ final class SelectSlice {
                 return;
             }
             if (candidates.contains(suffixOf(length))) {
-                consider(key, 0, length, null);
+                visit(key, 0, length, null);
             }
             key.putByte(length++, (byte) 0); // the next possible key
             stepCount += Math.max(1, candidates.takeMoveCount());
@@ -119,7 +143,7 @@ final class SelectSlice {
                 return;
             }
             if (result == RowCursor.ROW) {
-                consider(rows.keyBuffer(), rows.keyOffset(), rows.keyLength(), rows.row());
+                visit(rows.keyBuffer(), rows.keyOffset(), rows.keyLength(), rows.row());
             }
         } while (result == RowCursor.ROW && goesOn());
         scan.nextKey = rows.nextKey();
@@ -130,7 +154,21 @@ final class SelectSlice {
     }
 
     private boolean goesOn() {
-        return !scan.isDone && stepCount < stepsMax && reply.length() < bytesEnd && !reply.isOverflowed();
+        Prefetcher prefetcher = space.prefetcher;
+        if (scan.isDone || stepCount >= stepsMax) {
+            return false;
+        }
+        return reply == null
+                ? !prefetcher.isExhausted() && prefetcher.valueBytes() < prefetcher.lead(bytesEnd)
+                : reply.length() < bytesEnd && !reply.isOverflowed() && !prefetcher.shouldEndSlice(++consideredCount);
+    }
+
+    private void visit(DirectBuffer buffer, int offset, int length, KeyRecord known) {
+        if (reply != null) {
+            consider(buffer, offset, length, known);
+        } else {
+            space.prefetcher.probe.attempt(() -> consider(buffer, offset, length, known));
+        }
     }
 
     /** Counts and sends a key if it matched at the revision. {@code known} is its version then, if that was read. */
@@ -150,6 +188,8 @@ final class SelectSlice {
         }
         if (++scan.matchCount > scan.pairLimit) {
             scan.isDone = scan.skipCount;
+        } else if (!scan.countOnly && reply == null) {
+            space.prefetcher.key(buffer, offset, length, scan.revision, !scan.keysOnly);
         } else if (!scan.countOnly) {
             send(buffer, offset, length, version != null ? version : versionOf(buffer, offset, length));
         }

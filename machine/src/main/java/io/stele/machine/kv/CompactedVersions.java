@@ -31,6 +31,7 @@ public final class CompactedVersions {
     private final BTree listed;
     private final Cursor cursor;
     private final MachineMetadata metadata;
+    private final Slice summary = new Slice();
     private final FoundLeaf leaf = new FoundLeaf();
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer from = KeySpace.scratch(KEY_LENGTH);
@@ -91,6 +92,37 @@ public final class CompactedVersions {
         from.setMemory(0, KEY_LENGTH, (byte) 0);
         to.setMemory(0, KEY_LENGTH, (byte) 0xFF);
         return remove(countMax);
+    }
+
+    /** In a probe: what {@link #purge} reads. */
+    void fetchPurge(Prefetcher prefetcher, int countMax) {
+        boolean on = cursor.first();
+        for (int i = 0; on && i < prefetcher.lead(countMax) && !prefetcher.isExhausted(); i++, on = cursor.next()) {
+            key.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
+            prefetcher.probe.attempt(() -> revisions.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
+            prefetcher.probe.attempt(() -> listed.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
+        }
+    }
+
+    /**
+     * In a probe: what {@link #discardFound} reads for a version, as one of about {@code count} in its leaf. The
+     * version's listed neighbours may go with it.
+     */
+    void fetchDiscard(long main, int sub, int count) {
+        if (contains(main, sub) || !revisions.get(key, 0, KEY_LENGTH, null)) {
+            return;
+        }
+        if (!revisions.foundSummary(summary)) {
+            revisions.fetchFoundValue();
+        }
+        revisions.foundLeaf(leaf);
+        from.putBytes(0, leaf.firstKey().buffer(), leaf.firstKey().offset(), KEY_LENGTH);
+        to.putBytes(0, leaf.lastKey().buffer(), leaf.lastKey().offset(), KEY_LENGTH);
+        int listedCount = (int) listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
+        revisions.fetchForRemoval(key, 0, KEY_LENGTH, count + listedCount);
+        if (listedCount > 0 && cursor.seek(from, 0, KEY_LENGTH)) {
+            listed.fetchForRemoval(cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH, count + listedCount);
+        }
     }
 
     private int remove(int countMax) {

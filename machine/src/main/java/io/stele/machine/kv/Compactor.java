@@ -7,7 +7,9 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.TombstoneDescriptor;
+import io.stele.storage.page.CacheProbe;
 import io.stele.storage.page.Cursor;
+import io.stele.storage.page.Fetch;
 import io.stele.storage.page.Slice;
 import io.stele.transport.ApiError;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -119,6 +121,53 @@ public final class Compactor {
             }
         }
         return done;
+    }
+
+    /** Whether {@link #sweep} can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
+    public boolean fetch(int budget, long holdRevision, boolean isSpaceShort, Fetch fetch) {
+        return space.prefetcher.run(fetch, () -> {
+            boolean onlyPurges = isSpaceShort && space.compacted.count() > 0;
+            if (onlyPurges || (fetchWalk(budget, holdRevision) < budget && metadata.purgeRevision() != 0)) {
+                space.compacted.fetchPurge(space.prefetcher, budget);
+            }
+        });
+    }
+
+    /** Returns the versions that it looked at. */
+    private int fetchWalk(int budget, long holdRevision) {
+        long previous = metadata.sweptTarget();
+        long target = Math.max(previous, Math.min(metadata.compactRevision(), holdRevision));
+        boolean startsAgain = target > previous && metadata.sweptMain() >= previous;
+        long fromMain = startsAgain ? Math.max(previous, 0) : metadata.sweptMain();
+        RevisionDescriptor.encodeKey(revisionKey, 0, fromMain, startsAgain ? 0 : metadata.sweptSub());
+        Prefetcher prefetcher = space.prefetcher;
+        int count = 0;
+        boolean on = revisionCursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
+        for (; on && count < prefetcher.lead(budget) && !prefetcher.isExhausted(); count++) {
+            Slice key = revisionCursor.key();
+            long main = RevisionDescriptor.main(key.buffer(), key.offset());
+            int sub = RevisionDescriptor.sub(key.buffer(), key.offset());
+            if (main > target) {
+                break;
+            }
+            prefetcher.probe.attempt(() -> fetchVersion(main, sub, target, budget));
+            on = revisionCursor.next();
+        }
+        return count;
+    }
+
+    private void fetchVersion(long main, int sub, long target, int budget) {
+        VersionSummary.header(revisionCursor, content);
+        CacheProbe probe = space.prefetcher.probe;
+        if (content.previousMain() != 0 && content.previousMain() < target) {
+            probe.attempt(() -> space.compacted.fetchDiscard(content.previousMain(), content.previousSub(), budget));
+        }
+        if (content.isTombstone() && main < target) {
+            probe.attempt(() -> space.compacted.fetchDiscard(main, sub, budget));
+            probe.attempt(() -> space.tombstones.fetchForRemoval(
+                    content.buffer(), content.keyOffset(), content.keyLength(), budget));
+        }
+        space.observer().fetchSwept(content.buffer(), content.keyOffset(), content.keyLength());
     }
 
     private int walk(int budget, long holdRevision) {

@@ -67,6 +67,11 @@ public final class HistoryHash implements AutoCloseable {
         return hashRevision;
     }
 
+    /** Whether {@link #add} can read its versions without waiting for the disk. If not, ask again later. */
+    public boolean isReady(int budgetBytes) {
+        return !onVersion || view.isReadyToScan(TreeIds.REVISIONS, cursor, budgetBytes);
+    }
+
     /** Hashes about {@code budgetBytes} more; false when it is done. */
     public boolean add(int budgetBytes) {
         int left = budgetBytes;

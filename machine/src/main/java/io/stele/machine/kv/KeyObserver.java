@@ -1,6 +1,8 @@
 package io.stele.machine.kv;
 
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.CacheProbe;
+import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
 
 /** Keeps state that is derived from the keys. It may change the page store: no argument points into it. */
@@ -10,4 +12,10 @@ public interface KeyObserver {
 
     /** Compaction has reached this change of a key: no read asks for an earlier revision. May be called again. */
     void onSwept(long revision, DirectBuffer key, int offset, int length);
+
+    /** In a probe: what {@link #onChange} reads. {@code value} is null for a deletion. */
+    void fetchChange(CacheProbe probe, DirectBuffer key, int offset, int length, Slice value);
+
+    /** In a probe: what {@link #onSwept} reads. */
+    void fetchSwept(DirectBuffer key, int offset, int length);
 }

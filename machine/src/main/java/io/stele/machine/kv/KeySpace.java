@@ -47,9 +47,9 @@ public final class KeySpace {
     private final MachineMetadata metadata;
     private final long compactedAtBegin;
     private final StateDigest digest;
-    private final LeaseTable leases;
+    final LeaseTable leases;
 
-    private final VersionChain chain;
+    final VersionChain chain;
     private final VersionSummary summary = new VersionSummary();
     private final EntryChecksum entry = new EntryChecksum();
     private final SplitValue version = new SplitValue();
@@ -214,7 +214,7 @@ public final class KeySpace {
     }
 
     /** The tombstone of a deleted key. */
-    private boolean findTombstone(DirectBuffer key, int offset, int length, KeyRecord into) {
+    boolean findTombstone(DirectBuffer key, int offset, int length, KeyRecord into) {
         if (tombstones.entryCount() == 0 || !tombstones.get(key, offset, length, slice)) {
             return false;
         }

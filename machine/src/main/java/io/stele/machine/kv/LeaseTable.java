@@ -8,6 +8,7 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
+import io.stele.storage.page.CacheProbe;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
@@ -104,6 +105,28 @@ public final class LeaseTable {
             LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, to);
             tree.put(keyScratch, 0, attachmentLength, valueScratch, 0, 0, true);
         }
+    }
+
+    /** In a probe: what {@link #move} reads. */
+    void fetchMove(CacheProbe probe, DirectBuffer key, int offset, int length, long from, long to) {
+        if (from != 0) {
+            probe.attempt(() -> fetchAttachment(key, offset, length, from));
+        }
+        if (to != 0) {
+            probe.attempt(() -> fetchAttachment(key, offset, length, to));
+        }
+    }
+
+    private void fetchAttachment(DirectBuffer key, int offset, int length, long leaseId) {
+        LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);
+        keyScratch.putBytes(LeaseDescriptor.PREFIX_LENGTH, key, offset, length);
+        tree.fetchForRemoval(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH + length, 1);
+    }
+
+    /** In a probe: what reading, adding or removing a lease reads. */
+    public void fetch(long leaseId) {
+        LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.LEASE, leaseId);
+        tree.fetchForRemoval(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH, 1);
     }
 
     /** Detaches keys that {@link #collectKeys} has returned, a leaf at a time. */

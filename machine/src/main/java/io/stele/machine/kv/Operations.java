@@ -3,6 +3,7 @@ package io.stele.machine.kv;
 import io.stele.index.KeyRecord;
 import io.stele.machine.record.KeyBatch;
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.CacheProbe;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import io.stele.transport.ApiError;
@@ -99,16 +100,55 @@ public final class Operations {
         }
     }
 
-    /** Does the deletion that the sequence is on. */
-    public void deleteRange(MessageSequence sequence, ReplyEncoder reply, boolean nested) {
+    /** In a probe: what {@link #checkPut} and {@link #put} read. */
+    public void fetchPut(MessageSequence sequence, boolean hasReply) {
+        DirectBuffer buffer = sequence.buffer();
+        put.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        PutFlagsDecoder flags = put.flags();
+        int keyLength = put.keyLength();
+        int keyOffset = put.limit() + PutRequestDecoder.keyHeaderLength();
+        put.skipKey();
+        int valueOffset = put.limit() + PutRequestDecoder.valueHeaderLength();
+        Slice value = new Slice().wrap(buffer, valueOffset, put.valueLength());
+        CacheProbe probe = space.prefetcher.probe;
+        if (put.lease() != 0) {
+            probe.attempt(() -> leases.exists(put.lease()));
+        }
+        probe.attempt(() -> space.observer().fetchChange(probe, buffer, keyOffset, keyLength, value));
+        boolean readsValue = flags.ignoreValue() || (flags.previous() && hasReply);
+        space.prefetcher.put(buffer, keyOffset, keyLength, flags.ignoreLease() ? null : put.lease(), readsValue);
+    }
+
+    /** In a probe: what {@link #deleteRange} reads. */
+    public void fetchDeleteRange(MessageSequence sequence, boolean hasReply) {
+        boolean readsValues = decodeDelete(sequence) && hasReply;
+        Prefetcher prefetcher = space.prefetcher;
+        if (range.isSingleKey()) {
+            prefetcher.deletion(range.buffer(), range.keyOffset(), range.keyLength(), readsValues, 1);
+            return;
+        }
+        prefetcher.liveKeys(range, range.buffer(), range.keyOffset(), range.keyLength(), (key, newest) -> {
+            prefetcher.probe.attempt(
+                    () -> prefetcher.deletion(key.buffer(), key.offset(), key.length(), readsValues, Short.MAX_VALUE));
+            return true;
+        });
+    }
+
+    /** Decodes a deletion into {@link #range}; returns whether it asks for the previous values. */
+    private boolean decodeDelete(MessageSequence sequence) {
         DirectBuffer buffer = sequence.buffer();
         delete.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        boolean previous = delete.flags().previous();
         int keyLength = delete.keyLength();
         int keyOffset = delete.limit() + DeleteRangeRequestDecoder.keyHeaderLength();
         delete.skipKey();
         int endOffset = delete.limit() + DeleteRangeRequestDecoder.rangeEndHeaderLength();
         range.wrap(buffer, keyOffset, keyLength, endOffset, delete.rangeEndLength());
+        return delete.flags().previous();
+    }
+
+    /** Does the deletion that the sequence is on. */
+    public void deleteRange(MessageSequence sequence, ReplyEncoder reply, boolean nested) {
+        boolean previous = decodeDelete(sequence);
         int at = reply == null ? 0 : reply.beginDeleteRange(nested ? 0 : delete.correlationId(), nested);
         ReplyEncoder previousTo = previous ? reply : null;
         long deleted = range.isSingleKey() ? deleteKey(previousTo) : deleteKeys(previousTo);

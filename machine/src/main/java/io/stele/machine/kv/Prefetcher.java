@@ -3,78 +3,183 @@ package io.stele.machine.kv;
 import io.stele.index.KeyRecord;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.RevisionDescriptor;
+import io.stele.machine.record.TombstoneDescriptor;
+import io.stele.storage.page.CacheProbe;
 import io.stele.storage.page.Cursor;
-import io.stele.storage.page.PageCachePolicy;
+import io.stele.storage.page.Fetch;
 import io.stele.storage.page.PageStore;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Asks the disk for the pages that the next operations will need, so that it reads them in parallel instead of one
- * after the other on the node's thread. Changes no state and no reply.
+ * The lookups in the key space that operations are made of, for a {@link CacheProbe}. They change no state and no
+ * reply. Each operation's class has a {@code fetch} method that combines them.
  */
 public final class Prefetcher {
-    /** Of one transaction; the descents take time in which no heartbeat is sent. */
-    private static final int PUTS_MAX = 16;
+    /** Once a sliced read has to wait, it requests this many slices, so that the disk gets many reads at a time. */
+    private static final int LEAD_SLICES = 8;
 
-    private final PageStore store;
+    /** Bound the time of one probe, and the cache that it fills. A longer operation reads the rest itself. */
+    private static final int ROWS_MAX = 16 * 1024;
+
+    private static final long BYTES_MAX = 64L * 1024 * 1024;
+
+    /** Visits the keys of a range. */
+    interface Rows {
+        /** Returns false to end the visit. The arguments point into the page store. */
+        boolean onRow(Slice key, KeyRecord newest);
+    }
+
+    public final CacheProbe probe;
+
     private final KeySpace space;
     private final Cursor keys;
-    private final MessageSequence parts = new MessageSequence();
-    private final PutRequestDecoder put = new PutRequestDecoder();
+    private final Cursor tombstones;
+    private final Cursor revisions;
+    private final KeyRecord row = new KeyRecord();
     private final KeyRecord record = new KeyRecord();
+    private final KeyRecord next = new KeyRecord();
+    private final Slice slice = new Slice();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
 
+    private int rowCount;
+    private long valueBytes;
+
     Prefetcher(PageStore store, KeySpace space) {
-        this.store = store;
         this.space = space;
+        probe = new CacheProbe(store);
         keys = space.keys.cursor();
+        tombstones = space.tombstones.cursor();
+        revisions = space.revisions.cursor();
     }
 
-    /** How much is worth prefetching, and how long a slice of a scan may be. */
-    PageCachePolicy policy() {
-        return store.pageCache();
+    /** See {@link CacheProbe#run}. */
+    public boolean run(Fetch fetch, Runnable lookups) {
+        rowCount = 0;
+        valueBytes = 0;
+        return probe.run(fetch, lookups);
     }
 
-    /** The leaves that a request's puts will change. */
-    public void forPuts(DirectBuffer request, int offset, int length) {
-        parts.wrap(request, offset, length);
-        for (int count = 0; count < PUTS_MAX && parts.next(); ) {
-            if (parts.templateId() == PutRequestDecoder.TEMPLATE_ID) {
-                put.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-                space.keys.prefetch(request, put.limit() + PutRequestDecoder.keyHeaderLength(), put.keyLength());
-                count++;
-            }
+    /** Whether this probe should look at nothing more. */
+    public boolean isExhausted() {
+        return rowCount >= ROWS_MAX || valueBytes >= BYTES_MAX || probe.isFull();
+    }
+
+    /** Bytes of the versions that this probe has found. */
+    public long valueBytes() {
+        return valueBytes;
+    }
+
+    /** How many bytes or rows a probe looks at for a slice of {@code count}. */
+    public long lead(long count) {
+        return probe.hasMissed() ? count * LEAD_SLICES : count;
+    }
+
+    /**
+     * Whether a slice that began without a probe should end after this many rows, because they have waited for the
+     * disk. That is asked after 4, 16, 64 and so on, which keeps its cost low.
+     */
+    public boolean shouldEndSlice(int rowCount) {
+        boolean isPowerOfFour = Integer.bitCount(rowCount) == 1 && Integer.numberOfTrailingZeros(rowCount) % 2 == 0;
+        return rowCount > 1 && isPowerOfFour && probe.hasTurnedCold();
+    }
+
+    /** A version with its value. */
+    public void version(long main, int sub) {
+        RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
+        if (space.revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, null)) {
+            valueBytes += space.revisions.fetchFoundValue();
         }
     }
 
-    /** The values of up to {@code count} live keys of a range, from a key on. */
-    void forValues(DirectBuffer from, int offset, int length, KeyRange range, int count) {
-        int wanted = policy().readAhead(count);
-        if (wanted > 0) {
-            forVersions(from, offset, length, range, wanted, false);
-            forVersions(from, offset, length, range, wanted, true);
+    /** What {@link KeySpace#findAt} reads, and the value if it is wanted. */
+    public void key(DirectBuffer key, int offset, int length, long revision, boolean wantsValue) {
+        if (space.find(key, offset, length, record)) {
+            versionAt(record, revision, wantsValue);
+        } else if (space.findTombstone(key, offset, length, record)) {
+            versionAt(record, revision, false);
         }
     }
 
-    /** First the leaves, all in parallel, and then the extents that they refer to. */
-    private void forVersions(DirectBuffer from, int offset, int length, KeyRange range, int count, boolean extents) {
-        boolean on = keys.seek(from, offset, length);
-        for (int i = 0; on && i < count; i++) {
-            var key = keys.key();
-            if (!range.isBeforeEnd(key.buffer(), key.offset(), key.length())) {
-                return;
+    /** From a key's newest version or its tombstone, the way to its version at a revision. */
+    void versionAt(KeyRecord newest, long revision, boolean wantsValue) {
+        if (newest.modRevision > revision) {
+            if (space.chain.find(newest.modRevision, newest.modSubRevision, revision)) {
+                version(space.chain.main(), space.chain.sub());
             }
-            KeyDescriptor.decode(keys.value(), record);
-            RevisionDescriptor.encodeKey(revisionKey, 0, record.modRevision, record.modSubRevision);
-            if (extents) {
-                space.revisions.prefetchValue(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
-            } else {
-                space.revisions.prefetch(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
+        } else if (wantsValue) {
+            version(newest.modRevision, newest.modSubRevision);
+        }
+    }
+
+    /** Visits the live keys of a range from a key on. */
+    void liveKeys(KeyRange range, DirectBuffer from, int offset, int length, Rows rows) {
+        boolean on = !range.isEmptyRange() && keys.seek(from, offset, length);
+        while (on && isWanted(range, keys.key())) {
+            KeyDescriptor.decode(keys.value(), row);
+            on = rows.onRow(keys.key(), row) && keys.next();
+        }
+    }
+
+    /** Likewise the deleted keys, with their tombstones. */
+    void deletedKeys(KeyRange range, DirectBuffer from, int offset, int length, Rows rows) {
+        boolean on = !range.isEmptyRange() && tombstones.seek(from, offset, length);
+        while (on && isWanted(range, tombstones.key())) {
+            TombstoneDescriptor.decode(tombstones.value(), row);
+            on = rows.onRow(tombstones.key(), row) && tombstones.next();
+        }
+    }
+
+    /** The live keys of a range with their values, until {@code count} keys or {@code bytes} of values. */
+    public void values(KeyRange range, long count, long bytes) {
+        long rowsEnd = rowCount + count;
+        long bytesEnd = valueBytes + bytes;
+        liveKeys(range, range.buffer(), range.keyOffset(), range.keyLength(), (key, newest) -> {
+            probe.attempt(() -> version(newest.modRevision, newest.modSubRevision));
+            return rowCount < rowsEnd && valueBytes < bytesEnd;
+        });
+    }
+
+    private boolean isWanted(KeyRange range, Slice key) {
+        rowCount++;
+        return !isExhausted() && range.isBeforeEnd(key.buffer(), key.offset(), key.length());
+    }
+
+    /** What a put reads. {@code lease} is the key's new lease, or null if it keeps the old one. */
+    void put(DirectBuffer key, int offset, int length, Long lease, boolean readsValue) {
+        probe.attempt(revisions::last);
+        KeyRecord older = record;
+        long oldLease = 0;
+        if (space.keys.get(key, offset, length, slice)) {
+            KeyDescriptor.decode(slice, record);
+            oldLease = record.lease;
+            if (readsValue) {
+                probe.attempt(() -> version(record.modRevision, record.modSubRevision));
             }
-            on = keys.next();
+        } else if (space.tombstones.fetchForRemoval(key, offset, length, 1)) {
+            TombstoneDescriptor.decode(space.tombstones.foundValue(slice), record);
+        } else {
+            older = null;
+        }
+        if (lease != null && lease != oldLease) {
+            space.leases.fetchMove(probe, key, offset, length, oldLease, lease);
+        }
+        space.chain.extend(older, next);
+    }
+
+    /** What the deletion of a key reads, as one of about {@code neighbourCount} in its leaf. */
+    public void deletion(DirectBuffer key, int offset, int length, boolean readsValue, int neighbourCount) {
+        probe.attempt(revisions::last);
+        probe.attempt(() -> space.tombstones.get(key, offset, length, null));
+        probe.attempt(() -> space.observer().fetchChange(probe, key, offset, length, null));
+        if (space.keys.fetchForRemoval(key, offset, length, neighbourCount)) {
+            KeyDescriptor.decode(space.keys.foundValue(slice), record);
+            if (readsValue) {
+                probe.attempt(() -> version(record.modRevision, record.modSubRevision));
+            }
+            space.leases.fetchMove(probe, key, offset, length, record.lease, 0);
+            space.chain.extend(record, next);
         }
     }
 }

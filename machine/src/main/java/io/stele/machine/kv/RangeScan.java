@@ -3,6 +3,7 @@ package io.stele.machine.kv;
 import io.stele.index.KeyRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.Fetch;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.SortOrder;
@@ -44,6 +45,7 @@ public final class RangeScan implements SlicedRead {
     private final RangeQuery query = new RangeQuery();
     private final RowCursor cursor;
     private final RangeCounter counter;
+    private final RangePrefetcher prefetcher;
     private final RevisionView content = new RevisionView();
 
     private Consumer<RangeScan> onClose;
@@ -66,6 +68,7 @@ public final class RangeScan implements SlicedRead {
         this.limits = limits;
         this.sortBudget = sortBudget;
         cursor = new RowCursor(space);
+        prefetcher = new RangePrefetcher(space);
         counter = new RangeCounter(space, limits);
     }
 
@@ -100,6 +103,60 @@ public final class RangeScan implements SlicedRead {
         sortedRows = sorted ? new SortedRows(space) : null;
         sortedPosition = 0;
         return null;
+    }
+
+    /** In a probe, instead of {@link #open}: what that and the first slice read. */
+    public void fetchFirst(int bytes) {
+        fetchFromStart(limits.scanRowsPerSlice(), bytes, false);
+    }
+
+    /** Likewise for {@link #runNested}. */
+    void fetchWhole() {
+        fetchFromStart(Integer.MAX_VALUE, Integer.MAX_VALUE, true);
+    }
+
+    private void fetchFromStart(int rows, int bytes, boolean isWhole) {
+        long at = query.revision <= 0 ? space.revision() : query.revision;
+        KeyRange range = query.range();
+        if (at > space.revision() || at < space.compactRevision()) {
+            return;
+        }
+        knownCount = 0; // unless the count proves to be unknown
+        space.prefetcher.probe.attempt(() -> knownCount = counter.count(range, at));
+        if (!query.countOnly || knownCount < 0) {
+            long wanted = query.isSorted() ? query.sortedRowsWanted() : query.pairLimit;
+            prefetcher
+                    .of(query, at, wanted, knownCount >= 0, isWhole)
+                    .rows(range.buffer(), range.keyOffset(), range.keyLength(), rows, bytes);
+        }
+    }
+
+    @Override
+    public boolean fetch(Fetch fetch, int bytes) {
+        return !space.prefetcher.probe.isCold() || space.prefetcher.run(fetch, () -> fetchNext(bytes));
+    }
+
+    private void fetchNext(int bytes) {
+        if (state == State.ROWS || state == State.COLLECTING) {
+            long wanted =
+                    state == State.ROWS ? query.pairLimit - matched : query.sortedRowsWanted() - sortedRows.count();
+            prefetcher.of(query, revision, wanted, knownCount >= 0, false);
+            cursor.fetchResumed(prefetcher, limits.scanRowsPerSlice(), bytes);
+        } else if (state == State.SORTED && sortedRows != null) {
+            fetchSorted(space.prefetcher, bytes);
+        }
+    }
+
+    private void fetchSorted(Prefetcher lookups, int bytes) {
+        long end = Math.min(sortedRows.count(), query.pairLimit);
+        end = Math.min(end, (long) sortedPosition + limits.scanRowsPerSlice());
+        for (int i = sortedPosition; i < end && !lookups.isExhausted(); i++) {
+            int position = i;
+            lookups.probe.attempt(() -> lookups.version(sortedRows.main(position), sortedRows.sub(position)));
+            if (!query.keysOnly && lookups.valueBytes() >= lookups.lead(bytes)) {
+                return;
+            }
+        }
     }
 
     /** Sets the callback that recycles the scan when it is closed. */
@@ -181,9 +238,9 @@ public final class RangeScan implements SlicedRead {
             suspended = false;
         }
         switch (state) {
-            case ROWS -> deliver(reply, bytesEnd, space.prefetcher.policy().sliceRows(rows));
+            case ROWS -> deliver(reply, bytesEnd, rows);
             case COLLECTING -> {
-                if (!collect(space.prefetcher.policy().sliceRows(rows))) {
+                if (!collect(rows)) {
                     state = State.DONE;
                     return false;
                 }
@@ -207,14 +264,12 @@ public final class RangeScan implements SlicedRead {
                 break;
             }
             rowsSeen++;
-            if (seen == 0 && !query.keysOnly && !query.countOnly) {
-                int count = (int) Math.min(rows, query.pairLimit - matched);
-                space.prefetcher.forValues(
-                        cursor.keyBuffer(), cursor.keyOffset(), cursor.keyLength(), query.range(), count);
-            }
             if (reply.isOverflowed() || (onRow(reply) && knownCount >= 0)) {
                 state = State.DONE;
                 return;
+            }
+            if (space.prefetcher.shouldEndSlice(seen + 1)) {
+                break;
             }
         }
         suspend();
@@ -275,15 +330,15 @@ public final class RangeScan implements SlicedRead {
     private void sort(ReplyEncoder reply, int bytesEnd, int steps) {
         if (state == State.SORTING && sortedRows.sort(steps)) {
             state = State.SORTED;
-            deliverSorted(reply, bytesEnd);
+            if (!space.prefetcher.probe.isCold()) { // or else after a probe
+                deliverSorted(reply, bytesEnd);
+            }
         }
     }
 
     private void deliverSorted(ReplyEncoder reply, int bytesEnd) {
         long total = sortedRows == null ? 0 : Math.min(sortedRows.count(), query.pairLimit);
-        long end = Math.min(
-                total, (long) sortedPosition + space.prefetcher.policy().sliceRows(Integer.MAX_VALUE));
-        while (sortedPosition < end && reply.length() < bytesEnd && !reply.isOverflowed()) {
+        while (sortedPosition < total && reply.length() < bytesEnd && !reply.isOverflowed()) {
             long main = sortedRows.main(sortedPosition);
             space.content(main, sortedRows.sub(sortedPosition), content);
             sortedPosition++;

@@ -98,6 +98,11 @@ public final class RowCursor {
         seek(resumeKey, 0, keyLength);
     }
 
+    /** In a probe: looks up the rows after the saved position. */
+    void fetchResumed(RangePrefetcher prefetcher, int rows, int bytes) {
+        prefetcher.rows(resumeKey, 0, keyLength, rows, bytes);
+    }
+
     /** Moves to the next row, skipping at most {@code skipsMax} keys that did not exist at the revision. */
     public int next(int skipsMax) {
         skippedCount = 0;

@@ -1,5 +1,7 @@
 package io.stele.machine.kv;
 
+import io.stele.storage.page.Fetch;
+
 /** A read whose reply is built in slices, while the state machine keeps applying between them. */
 public interface SlicedRead extends AutoCloseable {
     /**
@@ -7,6 +9,11 @@ public interface SlicedRead extends AutoCloseable {
      * Returns whether there are more.
      */
     boolean next(ReplyEncoder reply, int bytes);
+
+    /** Whether {@link #next} can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
+    default boolean fetch(Fetch fetch, int bytes) {
+        return true;
+    }
 
     boolean isDone();
 

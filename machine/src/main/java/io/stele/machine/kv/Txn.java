@@ -90,6 +90,64 @@ public final class Txn {
         }
     }
 
+    /** In a probe: what the transaction reads. Where a comparison cannot be evaluated yet, it is taken to hold. */
+    public void fetch(DirectBuffer request, int offset, int length, boolean hasReply) {
+        yieldHook = YieldHook.NONE;
+        buffer = request;
+        sequence.wrap(request, offset, length).next();
+        fetchParts(hasReply);
+    }
+
+    private void fetchParts(boolean hasReply) {
+        decodeTxn();
+        long successes = txn.successCount();
+        long failures = txn.failureCount();
+        Prefetcher prefetcher = space.prefetcher;
+        boolean succeeded = true;
+        for (long i = txn.compareCount(); i > 0; i--) {
+            sequence.next(CompareDecoder.TEMPLATE_ID);
+            if (succeeded && !prefetcher.isExhausted()) {
+                prefetcher.probe.attempt(this::fetchCompare);
+                succeeded = prefetcher.probe.hasMissed() || prefetcher.isExhausted() || holds();
+            }
+        }
+        skip(succeeded ? 0 : successes);
+        for (long i = succeeded ? successes : failures; i > 0; i--) {
+            sequence.next();
+            if (sequence.templateId() == TxnRequestDecoder.TEMPLATE_ID) {
+                fetchParts(hasReply);
+            } else if (!prefetcher.isExhausted()) {
+                prefetcher.probe.attempt(() -> fetchOperation(hasReply));
+            }
+        }
+        skip(succeeded ? failures : 0);
+    }
+
+    private void fetchCompare() {
+        decodeCompare();
+        Prefetcher prefetcher = space.prefetcher;
+        boolean readsValues = compare.targetRaw() == CompareTarget.VALUE.value();
+        int keyOffset = compareRange.keyOffset();
+        if (compareRange.isSingleKey()) {
+            prefetcher.key(buffer, keyOffset, compareRange.keyLength(), space.revision(), readsValues);
+        } else if (readsValues) {
+            prefetcher.values(compareRange, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        } else {
+            prefetcher.liveKeys(compareRange, buffer, keyOffset, compareRange.keyLength(), (key, newest) -> true);
+        }
+    }
+
+    private void fetchOperation(boolean hasReply) {
+        if (sequence.templateId() == PutRequestDecoder.TEMPLATE_ID) {
+            operations.fetchPut(sequence, hasReply);
+        } else if (sequence.templateId() == DeleteRangeRequestDecoder.TEMPLATE_ID) {
+            operations.fetchDeleteRange(sequence, hasReply);
+        } else if (hasReply) {
+            scan.query().wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+            scan.fetchWhole();
+        }
+    }
+
     /** On a TxnRequest; leaves the sequence after its last part, as the other two passes do. */
     private void evaluate() {
         decodeTxn();
@@ -199,7 +257,7 @@ public final class Txn {
         scan.close();
     }
 
-    private boolean holds() {
+    private void decodeCompare() {
         compare.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         int keyLength = compare.keyLength();
         int keyOffset = compare.limit() + CompareDecoder.keyHeaderLength();
@@ -208,6 +266,12 @@ public final class Txn {
         int endOffset = compare.limit() + CompareDecoder.rangeEndHeaderLength();
         compare.skipRangeEnd();
         compareRange.wrap(buffer, keyOffset, keyLength, endOffset, endLength);
+    }
+
+    private boolean holds() {
+        decodeCompare();
+        int keyOffset = compareRange.keyOffset();
+        int keyLength = compareRange.keyLength();
         if (compareRange.isSingleKey()) {
             return space.find(buffer, keyOffset, keyLength, record) ? holdsForRecord() : holdsForNothing();
         }

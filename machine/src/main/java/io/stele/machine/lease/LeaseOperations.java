@@ -6,6 +6,7 @@ import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.kv.OperationCounts;
 import io.stele.machine.kv.Operations;
+import io.stele.machine.kv.Prefetcher;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.kv.SortBudget;
@@ -130,6 +131,28 @@ public final class LeaseOperations {
         }
         leases.remove(leaseId);
         observer.onEnded(leaseId);
+    }
+
+    /** In a probe: what a grant, a revocation or an expiry reads. Of a lease's keys it covers the first batch. */
+    public void fetch(MessageSequence request, long logIndex) {
+        if (request.templateId() == LeaseGrantRequestDecoder.TEMPLATE_ID) {
+            grant.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+            leases.fetch(grant.leaseId() == 0 ? freeId(logIndex) : grant.leaseId());
+            return;
+        }
+        long leaseId = request.templateId() == LeaseRevokeRequestDecoder.TEMPLATE_ID
+                ? revoke.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version())
+                        .leaseId()
+                : expire.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version())
+                        .leaseId();
+        Prefetcher prefetcher = space.prefetcher;
+        prefetcher.probe.attempt(() -> leases.fetch(leaseId));
+        leases.collectKeys(leaseId, batch);
+        for (int i = 0; i < batch.count(); i++) {
+            int offset = batch.offset(i);
+            int length = batch.length(i);
+            prefetcher.probe.attempt(() -> prefetcher.deletion(batch.buffer(), offset, length, false, 1));
+        }
     }
 
     public void checkpoint(MessageSequence request, long logIndex, long term) {

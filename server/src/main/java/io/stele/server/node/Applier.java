@@ -16,11 +16,6 @@ import org.agrona.concurrent.NanoClock;
 final class Applier {
     private static final int ENTRIES_PER_CYCLE = 1024;
 
-    /** Entries whose pages are being read while the page cache is cold, and how many join them per applied entry. */
-    private static final int PREFETCH_ENTRIES_MAX = 128;
-
-    private static final int PREFETCH_STEP = 8;
-
     private final ReplicatedLog log;
     private final StateStore state;
     private final Completions completions;
@@ -28,10 +23,10 @@ final class Applier {
     private final Diagnostics diagnostics;
     private final BackupHooks backup;
     private final Runnable betweenLongSteps;
+    private final EntryFetches fetches;
     private final Crc32c crc = new Crc32c();
     private final EntryView entry = new EntryView();
     private long committedTo;
-    private long prefetchedTo;
 
     /** {@code betweenLongSteps}: keeps heartbeats going while a long entry or reply is copied. */
     Applier(
@@ -49,12 +44,18 @@ final class Applier {
         this.completions = completions;
         this.time = time;
         this.diagnostics = diagnostics;
+        fetches = new EntryFetches(log, state, time);
         committedTo = state.machine().appliedIndex();
     }
 
     void onCommitted(long logIndex) {
         committedTo = Math.max(committedTo, logIndex);
         completions.onCommitted(logIndex, time.nanoTime());
+    }
+
+    /** Starts the disk reads of the entries that were appended. Not during an apply. */
+    int fetchAhead() {
+        return state.isFenced() ? 0 : fetches.doWork();
     }
 
     int doWork() {
@@ -70,10 +71,11 @@ final class Applier {
         long beganNs = clock.nanoTime();
         long next = from;
         long nowNs = beganNs;
-        int readAhead = state.machine().readAhead(PREFETCH_ENTRIES_MAX);
         for (; next <= to && (next == from || !time.quota().isUsedUp(beganNs, nowNs)); next++) {
+            if (!fetches.isReady(next)) {
+                break; // a reader thread wakes the node
+            }
             long entryBeganNs = nowNs;
-            prefetchAfter(next, readAhead);
             log.read(next, entry);
             if (!state.isReadyFor(entry.length())) {
                 break;
@@ -84,15 +86,6 @@ final class Applier {
         }
         log.onApplied(next - 1);
         return (int) (next - from);
-    }
-
-    private void prefetchAfter(long logIndex, int readAhead) {
-        prefetchedTo = Math.max(prefetchedTo, logIndex);
-        long to = Math.min(committedTo, Math.min(prefetchedTo + PREFETCH_STEP, logIndex + readAhead));
-        while (prefetchedTo < to) {
-            log.read(++prefetchedTo, entry);
-            state.machine().prefetch(entry.type(), entry.buffer(), entry.offset(), entry.length());
-        }
     }
 
     /** The payload of a long put is not read here: its checksum goes with the value, and is verified on each read. */

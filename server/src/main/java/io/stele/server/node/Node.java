@@ -41,6 +41,7 @@ import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.agrona.CloseHelper;
 
 /**
@@ -155,6 +156,11 @@ public final class Node implements AutoCloseable {
 
     public WriterAgent writerAgent() {
         return writerAgent;
+    }
+
+    /** Sets what runs the reads that fill the page cache; it must wake the node after each. Before threads start. */
+    public void readers(Executor readers) {
+        state.readers(readers);
     }
 
     /** Null without continuous backup. */

@@ -156,6 +156,7 @@ public final class NodeAgent implements Agent {
         diagnostics.onCycle(nowNs - lastCycleNs, nowNs);
         lastCycleNs = nowNs;
         state.updateSpacePolicy();
+        state.pollDiskReads(nowNs);
         int workCount = traffic.doWork(nowNs) + pipeline.poll(nowNs);
         if (peers.hasArrivals()) { // noticed while polling clients
             workCount += traffic.doWork(nowNs);
@@ -165,7 +166,7 @@ public final class NodeAgent implements Agent {
 
     private int replicate(long nowNs) {
         int workCount = handshake.doWork(nowNs) + health.doWork(nowNs) + tick(nowNs);
-        workCount += pipeline.dispatch(nowNs) + log.drain(logOutput);
+        workCount += pipeline.dispatch(nowNs) + log.drain(logOutput) + applier.fetchAhead();
         return workCount + (log.inlineFsync().isDue() ? fsyncInline() : 0);
     }
 
@@ -349,6 +350,11 @@ public final class NodeAgent implements Agent {
     /** Long ranges in progress; for tests. */
     public int openScanCount() {
         return pipeline.openScanCount();
+    }
+
+    /** Reads that wait for the disk; for tests. */
+    public int parkedReadCount() {
+        return pipeline.parkedReadCount();
     }
 
     /** Leadership transfers for slowness; for tests. */

@@ -3,6 +3,7 @@ package io.stele.server.node;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.PacedIdleStrategy;
 import io.stele.server.node.agent.ParkingIdleStrategy;
+import io.stele.server.node.agent.ReaderThreads;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupThread;
 import java.util.ArrayDeque;
@@ -99,6 +100,9 @@ public final class NodeThreads implements AutoCloseable {
             ends.addFirst(backup);
             backup.start();
         }
+        ReaderThreads readers = new ReaderThreads(nodeIdle, failStop);
+        node.readers(readers);
+        ends.addFirst(readers);
         start(node.syncAgent(), dedicated ? new BusySpinIdleStrategy() : syncIdle, syncWaker);
         start(node.checkpointAgent(), checkpointIdle, checkpointIdle);
         start(node.spaceAgent(), spaceIdle, spaceIdle);

@@ -7,7 +7,6 @@ import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,21 +27,15 @@ public final class LinuxPageCache implements PageCacheControl {
     /** The kernel cuts one request short at the device's read-ahead or I/O size, usually no less than this. */
     private static final int PREFETCH_LENGTH_MAX = 128 * 1024;
 
-    private static final int RUSAGE_SELF = 0;
+    private static final int RUSAGE_THREAD = 1;
     private static final int RUSAGE_LONGS = 18;
     private static final int RUSAGE_BLOCKS_READ = 11;
-    private static final int RUSAGE_BLOCK_BYTES = 512;
+    private static final int RUSAGE_MAJOR_FAULTS = 9;
 
-    /** The kernel adds up all threads of the process for a sample, which takes some tens of microseconds. */
-    private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    private final long[] usage = new long[RUSAGE_LONGS];
-    private final DiskReadRate reads = new DiskReadRate(System.nanoTime());
+    private final ThreadLocal<long[]> usage = ThreadLocal.withInitial(() -> new long[RUSAGE_LONGS]);
     private CompletableFuture<Boolean> loaded;
     private Field descriptorField;
     private Method descriptorNumber;
-    private volatile long sampledNs = System.nanoTime();
-    private volatile boolean isCold;
 
     private LinuxPageCache() {}
 
@@ -83,18 +76,10 @@ public final class LinuxPageCache implements PageCacheControl {
     }
 
     @Override
-    public boolean isCold() {
-        long nowNs = System.nanoTime();
-        if (nowNs - sampledNs >= SAMPLE_INTERVAL_NS) {
-            sample(nowNs);
-        }
-        return isCold;
-    }
-
-    private synchronized void sample(long nowNs) {
-        sampledNs = nowNs;
-        Libc.getrusage(RUSAGE_SELF, usage);
-        isCold = reads.isCold(usage[RUSAGE_BLOCKS_READ] * RUSAGE_BLOCK_BYTES, nowNs);
+    public long blockingReads() {
+        long[] figures = usage.get();
+        Libc.getrusage(RUSAGE_THREAD, figures);
+        return figures[RUSAGE_MAJOR_FAULTS] + figures[RUSAGE_BLOCKS_READ];
     }
 
     private synchronized CompletableFuture<Boolean> startLoading() {

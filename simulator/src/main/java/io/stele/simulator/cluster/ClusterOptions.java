@@ -58,6 +58,9 @@ final class ClusterOptions {
     /** From this seed on a third of the clusters seal their peer frames, and some processes have no time quota. */
     static final long SEALED_SEEDS_FROM = 4_000_000_000_000L;
 
+    /** From this seed on three clusters in four have a cold page cache. */
+    static final long COLD_SEEDS_FROM = 5_000_000_000_000L;
+
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String EXACTLY_ONCE_KEYS = "~once/";
 

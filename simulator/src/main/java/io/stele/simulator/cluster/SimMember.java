@@ -51,6 +51,9 @@ public final class SimMember {
     private final int checkpointSlot;
     private final int writerSlot;
     private final SplittableRandom random;
+    /** Null if all pages stay cached. */
+    private final MemberPageCache pageCache;
+
     DiskFaultInjector diskFaults;
     private Node node;
     private Build build;
@@ -87,6 +90,9 @@ public final class SimMember {
         checkpointSlot = world.scheduler.add(() -> turn(this::stepCheckpointAgent));
         writerSlot = world.scheduler.add(() -> turn(this::stepWriterAgent));
         backup = world.options.backup == null ? null : new MemberBackup(world, this);
+        boolean isCold = world.prng.seed() >= ClusterOptions.COLD_SEEDS_FROM
+                && world.prng.stream(Decision.PAGE_CACHE, 0, 1).nextInt(4) > 0;
+        pageCache = isCold ? new MemberPageCache(world, this) : null;
     }
 
     public Node node() {
@@ -200,6 +206,9 @@ public final class SimMember {
         if (backup != null) {
             backup.onOpened(node);
         }
+        if (pageCache != null) {
+            pageCache.onOpened(node);
+        }
         world.scheduler.set(nodeSlot, nowNs + random.nextLong(idleNs));
         world.scheduler.set(syncSlot, nowNs + world.options.fsyncNs);
         world.scheduler.set(checkpointSlot, nowNs + random.nextLong(PAGES_PERIOD_NS));
@@ -292,6 +301,9 @@ public final class SimMember {
         world.ports.afterTurn(node);
         long nowNs = world.time.nanoTime();
         observe();
+        if (pageCache != null) {
+            pageCache.afterCycle(node);
+        }
         if (node.log().appendedPosition() != appendedPosition) {
             appendedPosition = node.log().appendedPosition();
             world.levels.check(this);

@@ -27,6 +27,6 @@ class SealedSeedsTest {
     }
 
     private static long sealedSeed(int number) {
-        return (ClusterSimulation.FIRST_SEED / 3 + 1 + number) * 3;
+        return (ClusterOptions.SEALED_SEEDS_FROM / 3 + 1 + number) * 3;
     }
 }

@@ -146,8 +146,13 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
-        public boolean isCold() {
-            return file.isCold();
+        public long blockingReads() {
+            return file.blockingReads();
+        }
+
+        @Override
+        public boolean load(long position, ByteBuffer discarded) {
+            return file.load(position, discarded);
         }
 
         @Override

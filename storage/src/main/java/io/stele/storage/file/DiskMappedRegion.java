@@ -38,6 +38,13 @@ final class DiskMappedRegion implements MappedRegion {
         return length;
     }
 
+    /** {@code mincore}. */
+    @Override
+    public boolean isCached(int offset, int count) {
+        buffer.boundsCheck(offset, count);
+        return mapped.slice(offset, count).isLoaded();
+    }
+
     @Override
     public void sync(int offset, int count) {
         buffer.boundsCheck(offset, count);

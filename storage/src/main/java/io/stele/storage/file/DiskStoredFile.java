@@ -8,6 +8,8 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
@@ -43,6 +45,9 @@ final class DiskStoredFile implements StoredFile {
     private final PageCacheControl cache;
     private volatile boolean expectsRandomReads;
     private volatile boolean isReadAheadOff;
+
+    /** Mappings that were made before read-ahead was turned off. */
+    private final Queue<MappedRegion> readingAhead = new ConcurrentLinkedQueue<>();
 
     private final Object looking = new Object();
     /** The buffer for {@link #isReadable}, used by one thread at a time. Allocated lazily, as few files need it. */
@@ -192,8 +197,14 @@ final class DiskStoredFile implements StoredFile {
 
     private MappedRegion region(MappedByteBuffer mapped, long position, int mappedLength) {
         MappedRegion region = new DiskMappedRegion(name, mapped, position, mappedLength);
-        if (expectsRandomReads && disableReadAhead(false)) {
-            cache.disableReadAhead(region.buffer().addressOffset(), mappedLength);
+        if (expectsRandomReads) {
+            readingAhead.removeIf(earlier -> earlier.buffer().capacity() == 0); // closed
+            readingAhead.add(region);
+            if (disableReadAhead(false)) {
+                for (MappedRegion next = readingAhead.poll(); next != null; next = readingAhead.poll()) {
+                    cache.disableReadAhead(next.buffer().addressOffset(), next.length());
+                }
+            }
         }
         return region;
     }
@@ -214,8 +225,22 @@ final class DiskStoredFile implements StoredFile {
     }
 
     @Override
-    public boolean isCold() {
-        return isReadAheadOff && cache.isCold();
+    public long blockingReads() {
+        return isReadAheadOff ? cache.blockingReads() : 0;
+    }
+
+    @Override
+    public boolean load(long position, ByteBuffer discarded) {
+        int count = discarded.remaining();
+        try {
+            int read = 1;
+            while (discarded.hasRemaining() && read > 0) {
+                read = channel.read(discarded, position + count - discarded.remaining());
+            }
+            return !discarded.hasRemaining();
+        } catch (IOException e) {
+            return false; // whoever needs the range reads it again, and reports the error
+        }
     }
 
     @Override

@@ -13,6 +13,11 @@ public interface MappedRegion extends AutoCloseable {
 
     int length();
 
+    /** Whether a range is in the page cache, so that using it will not wait for the disk. Costs a system call. */
+    default boolean isCached(int offset, int length) {
+        return true;
+    }
+
     /** Makes the stores and writes made so far to {@code [offset, offset + length)} durable; may make more durable. */
     void sync(int offset, int length);
 

@@ -31,8 +31,8 @@ public interface PageCacheControl {
         return false;
     }
 
-    /** Whether this process has lately had to read from a disk. */
-    default boolean isCold() {
-        return false;
+    /** The calling thread's major faults plus the blocks that it has read from disks. */
+    default long blockingReads() {
+        return 0;
     }
 }

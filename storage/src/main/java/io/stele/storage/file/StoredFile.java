@@ -35,9 +35,17 @@ public interface StoredFile extends AutoCloseable {
     /** From now on reads and new mappings should bring in only what they touch; see {@link #prefetch}. */
     default void expectRandomReads() {}
 
-    /** Whether reads have lately had to wait for the disk, so that {@link #prefetch} is worth its system call. */
-    default boolean isCold() {
-        return false;
+    /** A count that changes whenever the calling thread has waited for a disk read; constant where that is unknown. */
+    default long blockingReads() {
+        return 0;
+    }
+
+    /**
+     * Brings a range as long as {@code discarded} into the page cache, and waits for that. Any thread. False if the
+     * disk cannot read it, or the file was closed or truncated.
+     */
+    default boolean load(long position, ByteBuffer discarded) {
+        return isReadable(position, discarded.remaining());
     }
 
     /** A hint that this range will be read soon. Does not wait, and may do nothing. */

@@ -299,20 +299,26 @@ public final class BTree {
         into.wrap(path.buffers[leaf], entry + PageDescriptor.ENTRY_KEY, Page.keyLength(path.buffers[leaf], entry));
     }
 
-    /** Starts reading the key's value if it lies outside its leaf. Waits for the leaf, but not for the value. */
-    public void prefetchValue(DirectBuffer key, int offset, int length) {
-        if (get(key, offset, length, null)) {
-            int leaf = path.leaf();
-            ValueReference.prefetch(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
-        }
+    /**
+     * In a {@link CacheProbe}: requests the value of the entry that {@link #get} has just found, unless it is cached.
+     * Returns its length.
+     */
+    public int fetchFoundValue() {
+        int leaf = path.leaf();
+        ValueReference.fetch(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+        return ValueReference.length(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
     }
 
-    /** While the page cache is cold, starts reading the leaf that holds or would hold the key, without waiting. */
-    public void prefetch(DirectBuffer key, int offset, int length) {
-        searchKey.set(key, offset, Math.min(length, PageStoreContext.KEY_LENGTH_MAX));
-        sought = false;
-        path.begin();
-        path.prefetchLeaf(searchKey);
+    /**
+     * In a {@link CacheProbe}: like {@link #get}, and also requests the pages that are read when the entry is removed,
+     * as one of about {@code count} in its leaf.
+     */
+    public boolean fetchForRemoval(DirectBuffer key, int offset, int length, int count) {
+        boolean found = get(key, offset, length, null);
+        if (found) {
+            path.fetchNeighbours(count);
+        }
+        return found;
     }
 
     /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. Logarithmic. */

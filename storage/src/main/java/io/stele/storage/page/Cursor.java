@@ -96,7 +96,7 @@ public final class Cursor {
         UnsafeBuffer b = path.buffers[leaf];
         if (extents != null && isExtent()) {
             int crc = b.getInt(reference() + PageDescriptor.RUN_CRC);
-            return extents.read(this, extentPosition(), valueLength(), crc, value);
+            return extents.read(extentPosition(), valueLength(), crc, value);
         }
         return ValueReference.read(pages, b, path.offsets[leaf], path.indexes[leaf], value);
     }
@@ -128,6 +128,14 @@ public final class Cursor {
     /** Where the extent of a verified entry begins. */
     long extentPosition() {
         return ValueReference.extentPosition(path.buffers[path.leaf()], reference(), pages.blockBytes());
+    }
+
+    /** In a {@link CacheProbe}: requests the value unless it is cached. Returns its length. */
+    public int fetchValue() {
+        int length = valueLength();
+        int leaf = path.leaf();
+        ValueReference.fetch(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+        return length;
     }
 
     private int reference() {

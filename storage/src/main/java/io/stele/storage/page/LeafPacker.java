@@ -38,7 +38,9 @@ final class LeafPacker {
         UnsafeBuffer parent = path.buffers[leaf - 1];
         int pp = path.offsets[leaf - 1];
         int first = path.indexes[leaf - 1];
-        pages.prefetchChildren(parent, pp, first + 1, 2 * GROUP_MAX, treeId); // this group and the next one
+        if (pages.residency().isProbing()) {
+            pages.residency().fetchChildren(parent, pp, first + 1, 2 * GROUP_MAX, treeId); // and the next group
+        }
         int count = 1;
         while (count < GROUP_MAX && first + count < Page.count(parent, pp)) {
             int block = Page.child(parent, pp, first + count);

@@ -2,16 +2,23 @@ package io.stele.storage.page;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.concurrent.Executor;
 
 /**
- * Everything that depends on whether the page file is in the kernel's page cache. While the cache is cold, the store
- * and its callers read ahead, scans run in short slices, and free blocks are overwritten instead of read. While it is
- * warm, none of that would pay for its system calls.
+ * Everything that depends on whether the page file is in the kernel's page cache. The store turns cold when the node
+ * thread has had to wait for the disk. Operations are then {@linkplain CacheProbe probed} before they run, and free
+ * blocks are overwritten instead of read. It is warm again once probes have long missed nothing. Node thread.
  */
 public final class PageCachePolicy {
-    /** Rows in one slice of a cold scan: each may wait for the disk, and heartbeats wait for the slice. */
-    private static final int COLD_SLICE_ROWS = 64;
+    /** The reads that run at once, and so the reader threads that are needed. */
+    public static final int READS_MAX = 32;
 
+    /** Probing this many cached blocks takes about as long as a few disk reads. */
+    static final int HITS_UNTIL_WARM = 20_000;
+
+    private static final long SAMPLE_INTERVAL_NS = 1_000_000;
+    private static final long REPORTED_COLD_NS = 1_000_000_000;
+    private static final int CACHED_PAGES_MAX = 1024;
     /** Short, because the length of a write sets the size of its folios, and a store dirties a whole folio. */
     private static final int ZEROS_BYTES = 8 * 1024;
 
@@ -24,35 +31,102 @@ public final class PageCachePolicy {
     private final BitSet formerValueRegions = new BitSet();
 
     private final BitSet evicted = new BitSet();
+    private final ReadQueue reads;
+    /** Pages that a probe has found cached, each with the number of its duty cycle. Saves system calls. */
+    private final long[] cachedPages = new long[CACHED_PAGES_MAX];
+
     private ByteBuffer zeros;
+    private long cycle = 1;
+    private long cycleNs;
+    private long sampledNs;
+    private long blockingReads;
+    private long missedNs;
+    private int hitsLeft;
 
     PageCachePolicy(PageFile file) {
         this.file = file;
+        reads = new ReadQueue(file);
         blockBytes = file.meta().blockBytes;
         regionBlocks = file.meta().regionBytes / blockBytes;
         untouched.set(0, file.stepCount() * file.stepBlocks());
     }
 
-    /** Whether the process has lately had to read from the disk; any thread. */
+    /** Sets the reader threads. A store without them is never cold: its callers wait for the disk themselves. */
+    public void readers(Executor readers) {
+        reads.readers(readers);
+    }
+
+    /** Call at the start of each duty cycle. Ends the waits whose reads have ended. */
+    public void poll(long nowNs) {
+        cycle++;
+        cycleNs = nowNs;
+        if (Math.abs(nowNs - sampledNs) >= SAMPLE_INTERVAL_NS) {
+            sampledNs = nowNs;
+            sample();
+        }
+        if (!reads.isEmpty()) {
+            reads.collect();
+        }
+    }
+
+    /** Ends all waits. Must precede closing a store whose waiters live on. */
+    public void abandonReads() {
+        reads.abandon();
+    }
+
+    /** Whether operations are probed before they run; any thread. */
     public boolean isCold() {
         return file.isCold();
     }
 
-    /** How many of the next {@code count} items are worth prefetching: all or none. Any thread. */
-    public int readAhead(int count) {
-        return isCold() ? count : 0;
+    /** Whether an operation has needed the disk within the last second. */
+    public boolean hasMissedLately() {
+        return isCold() && cycleNs - missedNs < REPORTED_COLD_NS;
     }
 
-    /** How many rows a slice of a scan may visit, at most {@code rows}. */
-    public int sliceRows(int rows) {
-        return rows > COLD_SLICE_ROWS && isCold() ? COLD_SLICE_ROWS : rows;
+    /** Whether reads are queued or running. */
+    public boolean isReading() {
+        return !reads.isEmpty();
     }
 
-    /** Starts reading a range that would otherwise come back one page fault at a time. Any thread. */
-    void prefetchIfLong(int block, int length) {
-        if (length > 2 * blockBytes && isCold()) {
-            file.prefetch(block, length);
+    /** The reads that were handed to reader threads since the store was opened. */
+    public long readCount() {
+        return reads.readCount();
+    }
+
+    ReadQueue reads() {
+        return reads;
+    }
+
+    /** Turns cold if this thread has waited for the disk since the last sample; returns whether the store is cold. */
+    boolean sample() {
+        long count = reads.hasReaders() ? file.blockingReads() : 0;
+        if (count != blockingReads) {
+            blockingReads = count;
+            onMiss();
         }
+        return isCold();
+    }
+
+    void onMiss() {
+        hitsLeft = HITS_UNTIL_WARM;
+        missedNs = cycleNs;
+        file.cold(true);
+    }
+
+    void onHit() {
+        if (hitsLeft > 0 && --hitsLeft == 0) {
+            file.cold(false);
+        }
+    }
+
+    /** Whether {@link #onCached} was called for the page in this duty cycle. */
+    boolean wasCached(int block) {
+        return cachedPages[block % CACHED_PAGES_MAX] == (cycle << Integer.SIZE | block);
+    }
+
+    void onCached(int block) {
+        cachedPages[block % CACHED_PAGES_MAX] = cycle << Integer.SIZE | block;
     }
 
     void onValuesLeft(int region) {
@@ -72,7 +146,7 @@ public final class PageCachePolicy {
             evicted.set(region * regionBlocks, (region + 1) * regionBlocks);
         }
         boolean isUntouched = take(untouched, block, count);
-        if (take(evicted, block, count) || isCold() || (isUntouched && !file.isReadable(block, count * blockBytes))) {
+        if (take(evicted, block, count) || ((isUntouched || isCold()) && !file.isCached(block, count))) {
             overwrite(block, count);
         }
     }

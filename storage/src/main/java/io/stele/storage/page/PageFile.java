@@ -54,6 +54,7 @@ final class PageFile implements AutoCloseable {
 
     private int retiredFrom;
     private volatile int stepCount;
+    private volatile boolean isCold;
 
     private PageFile(StoredFile file, MetaPage meta, boolean toWrite) {
         this.file = file;
@@ -292,9 +293,39 @@ final class PageFile implements AutoCloseable {
         return file.readFully(position, target);
     }
 
-    /** See {@link StoredFile#isCold}. */
+    /** See {@link PageCachePolicy}. Any thread. */
     boolean isCold() {
-        return file.isCold();
+        return isCold;
+    }
+
+    void cold(boolean value) {
+        isCold = value;
+    }
+
+    /** See {@link StoredFile#blockingReads}. */
+    long blockingReads() {
+        return file.blockingReads();
+    }
+
+    /** See {@link StoredFile#load}. */
+    boolean load(int block, ByteBuffer discarded) {
+        return file.load((long) block * meta.blockBytes, discarded);
+    }
+
+    /** Whether blocks that lie in the file can be used without waiting for the disk. */
+    boolean isCached(int block, int count) {
+        for (int at = block, end = block + count; at < end; ) {
+            MappedRegion region;
+            synchronized (this) {
+                region = regions[at / regionBlocks];
+            }
+            int inRegion = Math.min(end - at, regionBlocks - at % regionBlocks);
+            if (!region.isCached(at % regionBlocks * meta.blockBytes, inRegion * meta.blockBytes)) {
+                return false;
+            }
+            at += inRegion;
+        }
+        return true;
     }
 
     /** See {@link StoredFile#prefetch}. */

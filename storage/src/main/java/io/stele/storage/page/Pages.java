@@ -44,6 +44,8 @@ final class Pages {
     private final BlockMap map;
 
     private final PageGuard guard = new PageGuard(this);
+    private final Residency residency;
+    private final Slice queuedValue = new Slice();
     /** Pages that the current operation changes freely; their sector checksums are computed when it ends. */
     private final IntArrayList rewriting = new IntArrayList();
     /** One for each region, because switching buffers allocates. */
@@ -74,6 +76,7 @@ final class Pages {
         this.verified = verified;
         this.table = table;
         this.map = map;
+        residency = new Residency(this, file, cache);
         Arrays.fill(usualBytes, blockBytes);
     }
 
@@ -133,6 +136,7 @@ final class Pages {
         if (!map.isLive(block)) {
             throw corrupt(block, "is referenced but not in use");
         }
+        requirePage(block, treeId);
         if (!verified.contains(block)) {
             verify(block, crc, treeId, level);
             table.pageCrc(block, crc);
@@ -145,6 +149,7 @@ final class Pages {
         if (block >= blockCount || block < 0) {
             throw corrupt(block, "lies outside of the file");
         }
+        requirePage(block, treeId);
         if (verified.contains(block)) {
             checkWhole(block);
         } else {
@@ -164,28 +169,48 @@ final class Pages {
             guard.checkAll();
             return;
         }
-        cache.prefetchIfLong(block, pageBytes(block));
+        readIfLong(block, pageBytes(block));
         if (checksumOf(block) != crc || Page.crc(buffer(block), offset(block)) != crc) {
             throw changed(block);
         }
     }
 
-    /** While the cache is cold, starts reading up to {@code count} children of a branch, neighbours in one request. */
-    void prefetchChildren(UnsafeBuffer b, int p, int from, int count, int treeId) {
-        int bytes = usualBytes[treeId];
-        int end = Math.min(from + cache.readAhead(count), Page.count(b, p));
-        for (int i = from; i < end; ) {
-            int first = Page.child(b, p, i);
-            int length = 0;
-            for (; i < end && Page.child(b, p, i) == first + length / blockBytes; i++) {
-                length += bytes;
-            }
-            file.prefetch(first, length);
+    /** Ends a probe's lookup at a page that is not cached. */
+    private void requirePage(int block, int treeId) {
+        if (residency.isProbing() && !residency.fetchPage(block, treeId)) {
+            throw NotCached.INSTANCE;
         }
+    }
+
+    /** Without a probe, an uncached range would come back one page fault at a time. */
+    private void readIfLong(int block, int length) {
+        if (length > 2 * blockBytes && cache.isCold() && !file.isCached(block, ((length - 1) >> blockShift) + 1)) {
+            checkReadable(block, length);
+        }
+    }
+
+    /** The likely length of a page, without blocks beyond the file; 0 if it does not begin there. */
+    int usualBlocks(int block, int treeId) {
+        return block < 0 ? 0 : Math.max(0, Math.min(usualBytes[treeId] >> blockShift, blockCount - block));
+    }
+
+    /** In a probe: whether an extent or run is cached; if not, requests it. Its reader reports a bad position. */
+    boolean fetchValue(long position, int length, boolean isExtent) {
+        long first = position >> blockShift;
+        long end = (position + length + blockBytes - 1) >> blockShift;
+        return first < 0
+                || length <= 0
+                || end > blockCount
+                || (isExtent && unwritten != null && unwritten.read(position, length, queuedValue))
+                || residency.fetchBlocks((int) first, (int) (end - first));
     }
 
     /** Verifies a whole page that may have left the page cache, so that a read error is reported as damage. */
     void scrub(int block, int crc, int treeId, int level) {
+        if (block >= blockCount || block < 0) {
+            throw corrupt(block, "lies outside of the file");
+        }
+        requirePage(block, treeId);
         int expected = verified.contains(block) ? table.pageCrc(block) : crc;
         if (expected == 0) {
             checkWhole(block);
@@ -282,7 +307,7 @@ final class Pages {
             throw corrupt(block, "lies outside of the file");
         }
         if (verified.contains(block) && !isFrozen()) {
-            cache.prefetchIfLong(block, length);
+            readIfLong(block, length);
             compareRun(block, length, crc);
         } else {
             verifyRun(block, length, crc);
@@ -308,19 +333,12 @@ final class Pages {
         }
     }
 
-    boolean isCold() {
-        return cache.isCold();
+    PageCachePolicy cache() {
+        return cache;
     }
 
-    /** Starts reading the bytes between two positions. */
-    void prefetchRange(long from, long to) {
-        if (to > from) {
-            file.prefetch((int) (from >> blockShift), (int) (to - (from & -blockBytes)));
-        }
-    }
-
-    void prefetch(int block, int length) {
-        file.prefetch(block, length);
+    Residency residency() {
+        return residency;
     }
 
     /**
@@ -336,7 +354,7 @@ final class Pages {
         awaitValues();
         if (unwritten == null || !unwritten.read(position, length, into)) {
             if (!probesDisk && !isFrozen() && verified.containsAll(block, count)) {
-                cache.prefetchIfLong(block, count << blockShift);
+                readIfLong(block, count << blockShift);
             } else if (file.isReadableAt(position, length)) {
                 verified.add(block, isFrozen() ? 0 : count);
             } else {
@@ -376,7 +394,7 @@ final class Pages {
         }
     }
 
-    private void checkReadable(int block, int length) {
+    void checkReadable(int block, int length) {
         if (!file.isReadable(block, length)) {
             throw corrupt(block, "cannot be read from the disk");
         }
@@ -404,13 +422,16 @@ final class Pages {
     void verify(int block, int crc, int treeId, int level) {
         UnsafeBuffer b = buffer(block);
         int p = offset(block);
-        int readable = usualBytes[treeId]; // one read, although only the page knows its length
-        if (!file.isReadable(block, readable)) {
-            readable = blockBytes;
-            checkReadable(block, readable);
+        int readable = blockBytes;
+        if (!file.isCached(block, 1)) {
+            readable = usualBytes[treeId]; // one read, although only the page knows its length
+            if (!file.isReadable(block, readable)) {
+                readable = blockBytes;
+                checkReadable(block, readable);
+            }
         }
         int bytes = pageBytes(block);
-        if (bytes > readable) {
+        if (bytes > readable && !file.isCached(block, bytes >> blockShift)) {
             checkReadable(block + readable / blockBytes, bytes - readable);
         }
         usualBytes[treeId] = bytes <= USUAL_BYTES_MAX ? bytes : usualBytes[treeId];

@@ -15,6 +15,7 @@ public final class ReadView implements AutoCloseable {
     private final TreeRoot[] trees;
     private final UnsafeBuffer userMetadata;
     private final Cursor[] countCursors;
+    private ScanProbe scanProbe;
     private boolean closed;
 
     ReadView(PageStore store, long epoch, Pages pages, TreeRoot[] trees, UnsafeBuffer userMetadata) {
@@ -30,9 +31,25 @@ public final class ReadView implements AutoCloseable {
         return new Cursor(pages, trees[treeId], null);
     }
 
-    /** A new cursor for reading all values of a tree in order. It reads ahead, and has a buffer of 64 KiB. */
+    /** A new cursor for reading all values of a tree in order. It has a buffer of 64 KiB. */
     public Cursor scan(int treeId) {
-        return new Cursor(pages, trees[treeId], new ExtentReader(pages, trees[treeId]));
+        return new Cursor(pages, trees[treeId], new ExtentReader(pages));
+    }
+
+    /**
+     * Whether a scan can read its next {@code bytes} of keys and values without waiting for the disk. If not, reader
+     * threads read those and more; ask again in a later duty cycle. Node thread.
+     *
+     * @param scan the scan's cursor in that tree; null if the scan is about to begin the tree
+     */
+    public boolean isReadyToScan(int treeId, Cursor scan, int bytes) {
+        if (!pages.cache().isCold()) {
+            return true;
+        }
+        if (scanProbe == null) {
+            scanProbe = new ScanProbe(pages, trees);
+        }
+        return scanProbe.isReady(treeId, scan, bytes);
     }
 
     /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. */

@@ -28,6 +28,9 @@ final class Reclaimer {
     private final LeafPacker packer;
     private final Relocator relocator;
     private final SearchKey resumeKey = new SearchKey();
+    private final CacheProbe probe;
+    private final Fetch fetch = new Fetch();
+
     private boolean isRunning;
     private int treeId;
     private long changed;
@@ -40,6 +43,7 @@ final class Reclaimer {
         this.store = store;
         this.target = target;
         pages = store.pages();
+        probe = new CacheProbe(store);
         packer = new LeafPacker(store);
         relocator = new Relocator(store, meta.regionBytes);
         removedBytes = meta.removedBytes;
@@ -61,6 +65,9 @@ final class Reclaimer {
             if (store.tree(treeId).root().height == 0) {
                 nextTree();
                 continue;
+            }
+            if (relocator.isWaiting() || (probe.isCold() && !probe.run(fetch, this::lookUpGroup))) {
+                break;
             }
             int pagesSeen;
             try {
@@ -103,6 +110,13 @@ final class Reclaimer {
             isRunning = false;
             releasedAtIdlePass = changed == 0 && relocator.isAimingAt(target) ? store.spaceReleased() : -1;
         }
+    }
+
+    private void lookUpGroup() {
+        TreePath path = store.tree(treeId).path();
+        path.begin();
+        path.descend(resumeKey);
+        packer.gather(path, treeId);
     }
 
     /**

@@ -15,6 +15,9 @@ final class Relocator {
     private final int regionBytes;
     private final Slice value = new Slice();
     private final SplitValue moved = new SplitValue();
+    private final CacheProbe probe;
+    private final Fetch fetch = new Fetch();
+
     private int pageEnd;
     private int firstSpareRegion;
     private int valueEndRegion;
@@ -23,6 +26,7 @@ final class Relocator {
         this.store = store;
         this.regionBytes = regionBytes;
         pages = store.pages();
+        probe = new CacheProbe(store);
         map = store.map();
         values = store.values();
     }
@@ -54,7 +58,7 @@ final class Relocator {
         }
         for (int i = 0; i < path.count(leaf) && moved < budget; i++) {
             if (Page.isOverflow(path.buffers[leaf], path.offsets[leaf], i)) {
-                moved += moveValue(tree, i);
+                moved += moveValue(tree, i, budget);
             }
         }
         return moved;
@@ -84,13 +88,17 @@ final class Relocator {
         store.noteMutation();
     }
 
-    private int moveValue(BTree tree, int index) {
+    /** A value that has to be read first uses up the budget, so that the pass returns to its leaf. */
+    private int moveValue(BTree tree, int index, int budget) {
         TreePath path = tree.path();
         int leaf = path.leaf();
         path.guard(leaf).checkEntry(index);
         if (destination(path.buffers[leaf], path.offsets[leaf], index) < 0
                 || !store.supply().canReserve(path.height() + 1, path.longestBlocks())) {
             return 0;
+        }
+        if (probe.isCold() && !probe.run(fetch, () -> fetchValues(path, index))) {
+            return budget;
         }
         makeWritable(tree, leaf);
         UnsafeBuffer b = path.buffers[leaf];
@@ -105,6 +113,22 @@ final class Relocator {
             }
         }
         return 1 + ValueReference.length(b, p, index) / tree.writer().pageBytes();
+    }
+
+    /** Whether the next value to move is being read. */
+    boolean isWaiting() {
+        return fetch.isWaiting();
+    }
+
+    private void fetchValues(TreePath path, int from) {
+        int leaf = path.leaf();
+        for (int i = from; i < path.count(leaf) && (i == from || (probe.hasMissed() && !probe.isFull())); i++) {
+            path.guard(leaf).checkEntry(i);
+            UnsafeBuffer b = path.buffers[leaf];
+            if (Page.isOverflow(b, path.offsets[leaf], i) && destination(b, path.offsets[leaf], i) >= 0) {
+                ValueReference.fetch(pages, b, path.offsets[leaf], i);
+            }
+        }
     }
 
     /** The position to which a value outside its leaf should move, or -1. */

@@ -9,13 +9,20 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Verifies every page, overflow run and extent of the current state in bounded steps, on the node thread. Between
- * steps it holds only a key, so it pins nothing and the trees may change.
+ * steps it holds only a key, so it pins nothing and the trees may change. A step that meets uncached blocks
+ * has the reader threads read them, and is repeated.
  */
 public final class Scrubber {
     private final PageStore store;
     private final Pages pages;
     private final SearchKey resumeKey = new SearchKey();
     private final Slice value = new Slice();
+    private final SearchKey stepKey = new SearchKey();
+    private final CacheProbe probe;
+    private final Fetch fetch = new Fetch();
+    private final Runnable walk = this::walk;
+
+    private boolean isPassComplete;
     private int treeId;
     private long stepBytes;
     private long budgetLeft;
@@ -23,6 +30,7 @@ public final class Scrubber {
     public Scrubber(PageStore store) {
         this.store = store;
         pages = store.pages();
+        probe = new CacheProbe(store);
     }
 
     /**
@@ -32,15 +40,41 @@ public final class Scrubber {
     public boolean step(int budgetBytes) {
         stepBytes = 0;
         budgetLeft = budgetBytes;
+        if (fetch.isWaiting()) {
+            return false;
+        }
+        if (!pages.cache().reads().hasReaders() || fetch.roundCount >= CacheProbe.ROUNDS_MAX) {
+            fetch.roundCount = 0;
+            walk();
+            return isPassComplete;
+        }
+        int stepTreeId = treeId;
+        stepKey.set(resumeKey.bytes(), 0, resumeKey.length());
+        if (probe.runAlways(fetch, walk)) {
+            return isPassComplete;
+        }
+        treeId = stepTreeId;
+        resumeKey.set(stepKey.bytes(), 0, stepKey.length());
+        stepBytes = 0;
+        return false;
+    }
+
+    /** Whether the last step verified nothing, and its blocks are being read. */
+    public boolean isWaiting() {
+        return fetch.isWaiting();
+    }
+
+    private void walk() {
+        isPassComplete = false;
         for (; treeId < TREE_COUNT; treeId++) {
             TreeRoot root = store.tree(treeId).root();
             if (root.height > 0 && (budgetLeft <= 0 || !scrub(root.block, root.crc, root.height - 1))) {
-                return false;
+                return;
             }
             resumeKey.set(resumeKey.bytes(), 0, 0);
         }
         treeId = 0;
-        return true;
+        isPassComplete = true;
     }
 
     /** Bytes that the last step verified. */
@@ -50,7 +84,12 @@ public final class Scrubber {
 
     /** Returns false if the budget ran out within this subtree. */
     private boolean scrub(int block, int crc, int level) {
-        pages.scrub(block, crc, treeId, level);
+        try {
+            pages.scrub(block, crc, treeId, level);
+        } catch (NotCached e) { // go on, so that the step's leaves are read together
+            budgetLeft -= level == 0 ? (long) pages.usualBlocks(block, treeId) * pages.blockBytes() : budgetLeft;
+            return true;
+        }
         stepBytes += pages.pageBytes(block);
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);
@@ -62,9 +101,6 @@ public final class Scrubber {
         for (int i = Page.searchChild(b, p, resumeKey); i < Page.count(b, p); i++) {
             if (budgetLeft <= 0) {
                 resumeAt(b, Page.entry(b, p, BRANCH_SLOT_BYTES, i));
-                if (level == 1) { // the disk reads the next step's leaves during the pause
-                    pages.prefetchChildren(b, p, i, (int) (stepBytes / pages.pageBytes(block)) + 1, treeId);
-                }
                 return false;
             }
             if (!scrub(Page.child(b, p, i), Page.childCrc(b, p, i), level - 1)) {
@@ -84,7 +120,9 @@ public final class Scrubber {
                     return false;
                 }
                 int length = ValueReference.length(b, p, i);
-                ValueReference.scrub(pages, b, p, i, value);
+                if (!pages.residency().isProbing() || ValueReference.fetch(pages, b, p, i)) {
+                    ValueReference.scrub(pages, b, p, i, value);
+                }
                 stepBytes += length;
                 budgetLeft -= length;
             }

@@ -10,8 +10,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the branches. A path of a frozen state may rest on a page for long, so it reads verified private copies instead.
  */
 final class TreePath {
-    /** A scan of a cold tree prefetches at least this many leaves ahead. */
-    private static final int READ_AHEAD_LEAVES = 16;
+    /** A scan that meets an uncached leaf requests this many leaves with it. */
+    private static final int READ_AHEAD_LEAVES = 32;
 
     final int[] blocks = new int[PageDescriptor.HEIGHT_MAX];
     final int[] offsets = new int[PageDescriptor.HEIGHT_MAX];
@@ -153,21 +153,44 @@ final class TreePath {
         isAppending = false;
     }
 
-    /** Goes down the branches and starts reading the key's leaf. The path is not verified: it only yields a hint. */
-    void prefetchLeaf(SearchKey key) {
-        try {
-            for (int depth = 0; depth < leaf(); depth++) {
-                indexes[depth] = Page.searchChild(buffers[depth], offsets[depth], key);
-                if (depth + 1 < leaf()) {
-                    enterChild(depth);
-                } else {
-                    pages.prefetchChildren(buffers[depth], offsets[depth], indexes[depth], 1, root.treeId);
-                }
+    /**
+     * In a probe, after a descent: requests the neighbours with which a page may be merged once about {@code count}
+     * entries like the found one are removed.
+     */
+    void fetchNeighbours(int count) {
+        for (int depth = leaf(); depth > 0; depth--) {
+            UnsafeBuffer b = buffers[depth];
+            int p = offsets[depth];
+            int bytes = pages.pageBytes(blocks[depth]);
+            int used = bytes - Page.free(b, p, Page.stride(level(depth)));
+            long remaining = used - (long) used * count / Math.max(1, count(depth));
+            if (remaining >= bytes / 3) {
+                return;
             }
-        } catch (IndexOutOfBoundsException e) {
-            checkWhole();
+            int from = Math.max(0, indexes[depth - 1] - 1);
+            pages.residency().fetchChildren(buffers[depth - 1], offsets[depth - 1], from, 3, root.treeId);
+        }
+    }
+
+    /** Enters the next leaf of a scan, and has the leaves after it read in parallel if they are not cached. */
+    private void enterNextLeaf(int depth) {
+        boolean isUnprobed = pages.cache().isCold()
+                && !pages.isFrozen()
+                && !pages.residency().isProbing();
+        if (isUnprobed && indexes[depth] % (READ_AHEAD_LEAVES / 2) == 1) { // as in a very long deletion
+            fetchNextLeaves(depth);
+        }
+        try {
+            enterCheckedChild(depth);
+        } catch (NotCached e) {
+            fetchNextLeaves(depth);
             throw e;
         }
+    }
+
+    private void fetchNextLeaves(int depth) {
+        pages.residency()
+                .fetchChildren(buffers[depth], offsets[depth], indexes[depth] + 1, READ_AHEAD_LEAVES, root.treeId);
     }
 
     private void checkMiss() {
@@ -258,11 +281,11 @@ final class TreePath {
             visit(depth);
             if (indexes[depth] + 1 < count(depth)) {
                 indexes[depth]++;
-                if (depth == height - 2 && indexes[depth] % READ_AHEAD_LEAVES == 1) {
-                    pages.prefetchChildren(
-                            buffers[depth], offsets[depth], indexes[depth], 2 * READ_AHEAD_LEAVES, root.treeId);
+                if (depth == height - 2) {
+                    enterNextLeaf(depth);
+                } else {
+                    enterCheckedChild(depth);
                 }
-                enterCheckedChild(depth);
                 descendFirst(depth + 1);
                 return true;
             }

@@ -45,6 +45,9 @@ final class ValueReference {
         if (!Page.isOverflow(b, p, index)) {
             return into.wrap(b, ref, Page.valueLength(b, entry));
         }
+        if (pages.residency().isProbing() && !fetch(pages, b, p, index)) {
+            throw NotCached.INSTANCE;
+        }
         int length = b.getInt(ref + RUN_LENGTH);
         int crc = b.getInt(ref + RUN_CRC);
         if (Page.isExtent(b, p, index)) {
@@ -77,12 +80,17 @@ final class ValueReference {
         }
     }
 
-    /** Starts reading a value outside its leaf from the disk. */
-    static void prefetch(Pages pages, UnsafeBuffer b, int p, int index) {
-        if (Page.isOverflow(b, p, index)) {
-            int ref = offset(b, p, index);
-            pages.prefetch(b.getInt(ref + RUN_BLOCK), b.getInt(ref + RUN_LENGTH) + pages.blockBytes());
+    /** In a probe: whether the value is cached; if not, requests it. */
+    static boolean fetch(Pages pages, UnsafeBuffer b, int p, int index) {
+        if (!Page.isOverflow(b, p, index)) {
+            return true;
         }
+        int ref = offset(b, p, index);
+        boolean isExtent = Page.isExtent(b, p, index);
+        long position = isExtent
+                ? extentPosition(b, ref, pages.blockBytes())
+                : (long) b.getInt(ref + RUN_BLOCK) * pages.blockBytes();
+        return pages.fetchValue(position, b.getInt(ref + RUN_LENGTH), isExtent);
     }
 
     /** Frees the value's space outside its leaf, if it has any. */

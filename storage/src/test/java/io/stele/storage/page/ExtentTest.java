@@ -121,25 +121,14 @@ final class ExtentTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3000, 10_000})
-    void shouldScanAColdFileWithFewRequestsThatPrecedeTheReads(int length) {
+    void shouldScanValuesOfAnyLength(int length) {
         useExtents();
         putUntil(20 << 20, length);
         store.checkpoint();
-        files.isCold = true;
 
         try (ReadView view = store.pin()) {
             model.assertSame(view.scan(1));
-            files.prefetched.clear();
-            files.prefetchCount = 0;
-            files.unprefetchedReadCount = 0;
-            Cursor scan = view.scan(1);
-            for (boolean isOnEntry = scan.first(); isOnEntry; isOnEntry = scan.next()) {
-                assertEquals(scan.valueLength(), scan.value().length());
-            }
         }
-
-        assertEquals(0, files.unprefetchedReadCount);
-        assertTrue(files.prefetchCount < putBytes / (64 * 1024), "" + files.prefetchCount);
     }
 
     @Test

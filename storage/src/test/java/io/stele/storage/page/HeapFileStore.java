@@ -18,13 +18,6 @@ final class HeapFileStore implements FileStore {
     private final int capacity;
     long lengthMax = Long.MAX_VALUE;
     long freeBytesReported;
-    boolean isCold;
-
-    /** The KiB that were prefetched, the requests for that, and the whole-value reads of other parts. */
-    final BitSet prefetched = new BitSet();
-
-    int prefetchCount;
-    int unprefetchedReadCount;
 
     /** The KiB that were added unsynced, and that no sync of a mapping has covered since. */
     final BitSet unsynced = new BitSet();
@@ -141,25 +134,6 @@ final class HeapFileStore implements FileStore {
             int available = (int) Math.max(0, Math.min(count, length - position));
             target.putBytes(offset, bytes, (int) position, available);
             return available;
-        }
-
-        @Override
-        public boolean isCold() {
-            return isCold;
-        }
-
-        @Override
-        public void prefetch(long position, int count) {
-            prefetched.set((int) (position >> 10), (int) ((position + count - 1) >> 10) + 1);
-            prefetchCount++;
-        }
-
-        @Override
-        public boolean readFully(long position, ByteBuffer target) {
-            if (prefetched.nextClearBit((int) (position >> 10)) <= (position + target.remaining() - 1) >> 10) {
-                unprefetchedReadCount++;
-            }
-            return StoredFile.super.readFully(position, target);
         }
 
         @Override

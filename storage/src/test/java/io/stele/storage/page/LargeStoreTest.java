@@ -9,7 +9,6 @@ import io.stele.storage.file.PageCacheControl;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,7 +29,7 @@ final class LargeStoreTest {
     private Path directory;
 
     @Test
-    void shouldReadAheadOnlyForScansAndTheScrubOfAColdStore() {
+    void shouldTurnOffReadAheadOnlyForALargeStore() {
         try (DiskFileStore files = DiskFileStore.open(directory).pageCache(hints)) {
             try (PageStore store = PageStore.open(files, new PageStoreContext())) {
                 assertFalse(hints.isReadAheadOff, "a small store needs no system calls");
@@ -38,18 +37,11 @@ final class LargeStoreTest {
                     store.tree(1).put(key(i), 0, Integer.BYTES, new UnsafeBuffer(VALUE), 0, VALUE.length, false);
                 }
                 store.checkpoint();
+                assertTrue(hints.randomBytes >= store.fileLength(), "also the mappings from when it was small");
             }
             hints.randomBytes = 0;
             try (PageStore store = PageStore.open(files, new PageStoreContext())) {
                 assertTrue(hints.isReadAheadOff && hints.randomBytes >= store.fileLength());
-                BTree tree = store.tree(1);
-                assertEquals(0, prefetchedBy(() -> scan(tree)), "while the cache is warm");
-                hints.isCold = true;
-                assertEquals(0, prefetchedBy(() -> tree.get(key(7000), 0, Integer.BYTES, null)));
-                assertEquals(32 * 1024, prefetchedBy(() -> tree.prefetch(key(9000), 0, Integer.BYTES)));
-                long valueBytes = (long) KEYS * VALUE.length;
-                assertTrue(prefetchedBy(() -> scan(tree)) > valueBytes);
-                assertTrue(prefetchedBy(() -> scrub(store)) > valueBytes * 0.9);
             }
         }
     }
@@ -142,37 +134,12 @@ final class LargeStoreTest {
         assertEquals(List.of(), PageCheck.check(store).problems());
     }
 
-    private long prefetchedBy(Runnable action) {
-        hints.prefetched.clear();
-        action.run();
-        return (long) hints.prefetched.cardinality() * BLOCK;
-    }
-
-    private static void scan(BTree tree) {
-        Cursor cursor = tree.cursor();
-        int count = 0;
-        for (boolean on = cursor.first(); on; on = cursor.next()) {
-            count++;
-        }
-        assertEquals(KEYS, count);
-    }
-
-    private static void scrub(PageStore store) {
-        Scrubber scrubber = new Scrubber(store);
-        boolean isComplete = false;
-        while (!isComplete) {
-            isComplete = scrubber.step(128 * 1024);
-        }
-    }
-
     private static UnsafeBuffer key(int number) {
         return new UnsafeBuffer(
                 ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
     }
 
     private static final class RecordedHints implements PageCacheControl {
-        final BitSet prefetched = new BitSet();
-        boolean isCold;
         boolean isReadAheadOff;
         long randomBytes;
 
@@ -189,16 +156,6 @@ final class LargeStoreTest {
         @Override
         public void disableReadAhead(long address, int length) {
             randomBytes += length;
-        }
-
-        @Override
-        public void prefetch(FileChannel channel, long position, int length) {
-            prefetched.set((int) (position / BLOCK), (int) ((position + length) / BLOCK));
-        }
-
-        @Override
-        public boolean isCold() {
-            return isCold;
         }
     }
 }

@@ -131,6 +131,9 @@ public final class BackupFeed implements BackupHooks, BackupSource {
             waker.sleepAtMost(RESTING_SLEEP_NS);
             return 0;
         }
+        if (pinned != null && isPinnedInUse && !pinned.isReady(context.limits().snapshotChunkBytes())) {
+            return 0; // a reader thread wakes the node
+        }
         mark();
         long beginNs = clock.nanoTime();
         snapshotCall.serve();

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.machine.kv.SlicedRead;
 import io.stele.server.node.envelope.Envelope;
+import io.stele.storage.page.Fetch;
 import java.util.ArrayDeque;
 
 /** The unfinished reads of one connection: those not started, and scans with more slices to send. */
@@ -45,7 +46,7 @@ final class ConnectionReads {
     }
 
     void open(Envelope request, SlicedRead read) {
-        scans.add(new Scan(request.keepHead(), read));
+        scans.add(new Scan(request.keepHead(), read, new Fetch()));
     }
 
     /** The scan whose turn it is; null for none. */
@@ -55,6 +56,17 @@ final class ConnectionReads {
             scans.add(turn);
         }
         return turn;
+    }
+
+    /** Passes over the scans that wait for the disk; false if all do. */
+    boolean turnToReadyScan() {
+        for (int i = scans.size(); i > 0; i--) {
+            if (!scans.peek().fetch.isWaiting()) {
+                return true;
+            }
+            nextScan();
+        }
+        return false;
     }
 
     /** The request of the scan that {@link #nextScan} returns next. */
@@ -83,5 +95,5 @@ final class ConnectionReads {
     }
 
     /** A read whose first slice has been sent. */
-    record Scan(Envelope request, SlicedRead read) {}
+    record Scan(Envelope request, SlicedRead read, Fetch fetch) {}
 }

@@ -132,6 +132,10 @@ final class Handlers {
         return scans.openCount();
     }
 
+    int parkedReadCount() {
+        return scans.parkedCount();
+    }
+
     /** Runs a handler that sends its replies by connection, for as long as its stream lasts. */
     private void stream(Envelope request, Runnable handler) {
         handler.run();

@@ -65,6 +65,9 @@ final class HistoryHashes {
             return 0;
         }
         PendingRequest oldest = asked.get(0);
+        if (!oldest.hash.isReady(SLICE_BYTES)) {
+            return 0;
+        }
         if (!oldest.hash.add(SLICE_BYTES)) {
             answer(oldest.connectionId, oldest.correlationId, oldest.hash);
             close(oldest);

@@ -24,6 +24,9 @@ import org.agrona.concurrent.NanoClock;
  * put, and only its unsent slices are in memory. A read that arrives while its connection is full is deferred and reads
  * a later state, which is still linearizable. A list that its client stops reading is aborted, because it blocks the
  * removal of compacted versions.
+ *
+ * <p>While the store is cold, a read or slice runs only once its blocks are cached. A read that has not begun waits for
+ * them among the {@link ColdReads}, and is authorized again.
  */
 final class RangeScans {
     /** Bytes of one slice, roughly: a slice ends with the pair that reaches it. */
@@ -56,6 +59,7 @@ final class RangeScans {
     private final Responder responder;
     private final NanoClock clock;
     private final CycleQuota quota;
+    private final ColdReads cold = new ColdReads();
     private final Long2ObjectHashMap<ConnectionReads> byConnection = new Long2ObjectHashMap<>();
 
     /** Connections in round-robin order; one that is served again goes to the back. */
@@ -71,6 +75,9 @@ final class RangeScans {
 
     private long cycleNs;
     private long beganInCycleNs;
+    /** When a probe last missed, which takes time but sends no reply. */
+    private long probedNs;
+
     private int openCount;
     private int waitingBytes;
 
@@ -90,7 +97,7 @@ final class RangeScans {
         } else if ((reads != null && reads.hasWaiting()) || isBehind || isOverForNewReads(nowNs)) {
             defer(request, Stage.QUEUE, nowNs);
         } else {
-            begin(request, nowNs);
+            begin(request, null, nowNs);
         }
     }
 
@@ -105,7 +112,7 @@ final class RangeScans {
 
     /** The time of the last reply saves reading the clock again. */
     private boolean isOver(long beganNs) {
-        return quota.isUsedUp(beganNs, responder.lastReplyNs());
+        return quota.isUsedUp(beganNs, responder.lastReplyNs()) || (probedNs != 0 && quota.isUsedUp(beganNs, probedNs));
     }
 
     private boolean hasCapacity(long connectionId) {
@@ -113,9 +120,13 @@ final class RangeScans {
         return responder.hasCapacity(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
     }
 
-    private void begin(Envelope request, long nowNs) {
+    /** {@code parked}: null unless the read has waited for the disk. */
+    private void begin(Envelope request, ColdReads.Read parked, long nowNs) {
         if (!responder.isConnected(request.connectionId())) {
             responder.release(request, ErrorCode.CANCELLED); // a closed connection would apply no back pressure
+            return;
+        }
+        if (state.machine().isCold() && !fetchOrPark(parked == null ? cold.open(request) : parked)) {
             return;
         }
         SlicedRead scan = state.machine()
@@ -139,6 +150,41 @@ final class RangeScans {
             reads.servedNs = nowNs;
             openCount++;
         }
+    }
+
+    /** True if the read's blocks are cached. Otherwise it has been parked or refused. */
+    private boolean fetchOrPark(ColdReads.Read read) {
+        Envelope request = read.request;
+        if (state.machine()
+                .reads()
+                .fetch(request.buffer(), request.offset(), request.length(), SLICE_BYTES, read.fetch)) {
+            return true;
+        }
+        probedNs = clock.nanoTime();
+        if (cold.park(read)) {
+            FairShare.settle(request); // it takes none of the node's time while it waits
+        } else {
+            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+        }
+        return false;
+    }
+
+    private int resumeParked(long nowNs) {
+        int workCount = 0;
+        long beganNs = cold.count() == 0 ? nowNs : clock.nanoTime();
+        while (workCount == 0 || !isOver(beganNs)) {
+            ColdReads.Read read = cold.pollReady();
+            if (read == null) {
+                break;
+            }
+            workCount++;
+            if (hasCapacity(read.request.connectionId())) {
+                resume(read.request, read, nowNs);
+            } else {
+                defer(read.request, Stage.SEND, nowNs);
+            }
+        }
+        return workCount;
     }
 
     private void defer(Envelope request, Stage stage, long nowNs) {
@@ -172,7 +218,7 @@ final class RangeScans {
     /** Serves each connection that has capacity: starts its deferred reads, then sends slices in turn. */
     int doWork(long nowNs) {
         try {
-            return beginAllDeferred(nowNs) + takeTurns(nowNs);
+            return resumeParked(nowNs) + beginAllDeferred(nowNs) + takeTurns(nowNs);
         } finally {
             while (!resting.isEmpty()) { // they keep their turns
                 all.addFirst(resting.pollLast());
@@ -213,9 +259,11 @@ final class RangeScans {
             }
             all.add(reads);
             if (reads.hasScans() && hasCapacity(reads.connectionId)) {
-                workCount++;
                 reads.servedNs = nowNs;
-                sendSlice(reads);
+                if (reads.turnToReadyScan()) {
+                    workCount++;
+                    sendSlice(reads);
+                }
             } else if (reads.hasScans() && nowNs - reads.servedNs >= GIVE_UP_NS) {
                 workCount++;
                 giveUp(reads);
@@ -226,6 +274,10 @@ final class RangeScans {
 
     private void sendSlice(ConnectionReads reads) {
         ConnectionReads.Scan scan = reads.nextScan();
+        if (!scan.read().fetch(scan.fetch(), SLICE_BYTES)) {
+            probedNs = clock.nanoTime();
+            return;
+        }
         if (scan.read().next(responder.beginReply(), SLICE_BYTES)) {
             responder.sendPart(scan.request());
         } else {
@@ -246,11 +298,15 @@ final class RangeScans {
     private void beginDeferred(Envelope request, long nowNs) {
         waitingBytes -= request.footprint();
         request.enter(Stage.APPLY, nowNs);
+        resume(request, null, nowNs);
+    }
+
+    /** Begins a read that has waited, and whose client may have lost its permission meanwhile. */
+    private void resume(Envelope request, ColdReads.Read parked, long nowNs) {
         try {
-            // The client decides how long a read is deferred, and may have lost its permission meanwhile.
             ApiError denial = AccessControl.denial(state, request);
             if (denial == null) {
-                begin(request, nowNs);
+                begin(request, parked, nowNs);
             } else {
                 responder.fail(request, denial);
             }
@@ -273,6 +329,10 @@ final class RangeScans {
     }
 
     void cancel(long connectionId, long correlationId) {
+        if (cold.count() > 0) {
+            cold.remove(request -> request.is(connectionId, correlationId))
+                    .forEach(request -> responder.fail(request, ApiError.CANCELLED));
+        }
 
         ConnectionReads reads = byConnection.get(connectionId);
         if (reads == null) {
@@ -291,6 +351,10 @@ final class RangeScans {
     }
 
     void onDisconnected(long connectionId) {
+        if (cold.count() > 0) {
+            cold.remove(request -> request.connectionId() == connectionId)
+                    .forEach(request -> responder.release(request, ErrorCode.CANCELLED));
+        }
         ConnectionReads reads = byConnection.get(connectionId);
         if (reads != null) {
             drop(reads, request -> responder.release(request, ErrorCode.CANCELLED));
@@ -300,6 +364,7 @@ final class RangeScans {
 
     /** Fails all reads, because the state is being replaced. */
     void failAll() {
+        cold.remove(request -> true).forEach(request -> responder.fail(request, ApiError.LEADER_CHANGED));
         for (ConnectionReads reads : all) {
             drop(reads, request -> responder.fail(request, ApiError.LEADER_CHANGED));
         }
@@ -321,6 +386,11 @@ final class RangeScans {
     /** The number of unfinished scans. */
     int openCount() {
         return openCount;
+    }
+
+    /** Reads that wait for the disk before they begin. */
+    int parkedCount() {
+        return cold.count();
     }
 
     /** Bytes of requests that are not begun yet. */

@@ -376,6 +376,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return handlers.openScanCount();
     }
 
+    public int parkedReadCount() {
+        return handlers.parkedReadCount();
+    }
+
     /** Time until batched watch events or the next slice of a resting read are due; 0 if there are none. */
     public long nextOutputDelayNs() {
         long watchNs = watches.restingNs();

@@ -55,6 +55,12 @@ final class ClientSnapshot {
         return !isLast;
     }
 
+    /** False while the next piece is being read from the disk, for which the client is not to blame. */
+    boolean isReady(long nowNs) {
+        takenNs = nowNs;
+        return content.isReady();
+    }
+
     void close() {
         content.close();
     }

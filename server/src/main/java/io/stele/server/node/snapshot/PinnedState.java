@@ -43,6 +43,11 @@ public final class PinnedState implements AutoCloseable {
         return header;
     }
 
+    /** Whether a chunk of this length can be read without waiting for the disk. If not, ask again later. */
+    public boolean isReady(int length) {
+        return onEntry ? view.isReadyToScan(treeId, cursor, length) : view.isReadyToScan(treeId + 1, null, length);
+    }
+
     /**
      * Reads the next chunk, of at most {@code lengthMax} bytes unless a single entry is longer.
      *

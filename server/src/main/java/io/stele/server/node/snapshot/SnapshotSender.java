@@ -174,10 +174,16 @@ final class SnapshotSender {
         if (nextToSend == nextSequence
                 && !madeLast
                 && nextSequence - firstUnacknowledged < UNACKNOWLEDGED_MAX
-                && window.admits(unacknowledgedBytes)) {
+                && window.admits(unacknowledgedBytes)
+                && isCached()) {
             make();
         }
         return nextToSend < nextSequence;
+    }
+
+    /** Whether the next chunk can be made without waiting for the disk. */
+    private boolean isCached() {
+        return view.isReadyToScan(onEntry ? treeId : treeId + 1, onEntry ? cursor : null, CHUNK_BYTES_MAX);
     }
 
     private boolean send(long nowNs) {

@@ -61,6 +61,11 @@ final class SnapshotStream implements SnapshotContent {
     }
 
     @Override
+    public boolean isReady() {
+        return part != Part.CHUNKS || sentLength < pieceLength || pinned.isReady(PIECE_BYTES);
+    }
+
+    @Override
     public boolean isDone() {
         return part == Part.DONE && sentLength == pieceLength;
     }

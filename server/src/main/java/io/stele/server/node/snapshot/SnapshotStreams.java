@@ -53,6 +53,9 @@ public final class SnapshotStreams {
         for (int i = streams.size() - 1; i >= 0; i--) {
             ClientSnapshot stream = streams.get(i);
             if (responder.hasCapacity(stream.connectionId, QUEUED_BYTES_MAX)) {
+                if (!stream.isReady(nowNs)) {
+                    continue;
+                }
                 workCount++;
                 if (!stream.sendNext(nowNs)) {
                     close(stream);

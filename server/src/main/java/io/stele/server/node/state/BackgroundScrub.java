@@ -25,7 +25,8 @@ final class BackgroundScrub {
         return nowNs - passBeginNs >= 0;
     }
 
-    void step(long nowNs) {
+    /** False if the step has to wait for the disk, and will be repeated. */
+    boolean step(long nowNs) {
         boolean isPassComplete = scrubber.step(STEP_BYTES);
         verifiedBytes += scrubber.stepBytes();
         if (isPassComplete) {
@@ -33,6 +34,7 @@ final class BackgroundScrub {
             long pauseNs = PASS_PAUSE_FACTOR * (nowNs - passBeginNs);
             passBeginNs = nowNs + Math.max(PASS_PAUSE_NS_MIN, Math.min(PASS_PAUSE_NS_MAX, pauseNs));
         }
+        return !scrubber.isWaiting();
     }
 
     long verifiedBytes() {

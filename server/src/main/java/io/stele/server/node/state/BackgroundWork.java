@@ -3,6 +3,7 @@ package io.stele.server.node.state;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.BackgroundBudget.Task;
+import io.stele.storage.page.Fetch;
 import io.stele.storage.page.PageStore;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
@@ -28,6 +29,7 @@ public final class BackgroundWork {
     private final NanoClock clock;
     private final long growthWindowNs;
     private final BackgroundScrub scrub = new BackgroundScrub();
+    private final Fetch sweepFetch = new Fetch();
     private PageStore store;
     private StateMachine machine;
     private GrowthForecast forecast;
@@ -60,8 +62,9 @@ public final class BackgroundWork {
         }
         if (scrub.isInPass(nowNs) && budget.allows(Task.SCRUB, nowNs)) {
             long beginNs = clock.nanoTime();
-            scrub.step(nowNs);
-            budget.charge(Task.SCRUB, beginNs, clock.nanoTime());
+            if (scrub.step(nowNs)) {
+                budget.charge(Task.SCRUB, beginNs, clock.nanoTime());
+            }
         }
         // A removal copies pages before it frees any. If they do not fit, the next checkpoint frees some.
         if (isDiskFull && !store.ensureSpace(REMOVALS_PER_ITEM, 0)) {
@@ -72,16 +75,18 @@ public final class BackgroundWork {
         isSweeping =
                 machine.sweep().isCompacting() || (isDiskFull && machine.sweep().compactedBytes() > 0);
         int workCount = 0;
-        if (isSweeping && budget.allows(Task.SWEEP, nowNs)) {
+        if (isSweeping && !sweepFetch.isWaiting() && budget.allows(Task.SWEEP, nowNs)) {
             long beginNs = clock.nanoTime();
-            workCount += machine.sweep().doBackgroundWork(items, isDiskFull);
+            if (machine.sweep().fetch(items, isDiskFull, sweepFetch)) {
+                workCount += machine.sweep().doBackgroundWork(items, isDiskFull);
+            }
             budget.charge(Task.SWEEP, beginNs, clock.nanoTime());
         }
         if (isRelocating && budget.allows(Task.RELOCATION, nowNs)) {
             long beginNs = clock.nanoTime();
             int pages = store.reclaim(items);
             budget.charge(Task.RELOCATION, beginNs, clock.nanoTime());
-            isRelocating = pages > 0;
+            isRelocating = pages > 0 || store.pageCache().isReading();
             workCount += pages;
         }
         return workCount;

@@ -17,6 +17,7 @@ import io.stele.storage.page.Checkpoint;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.wal.EntryView;
+import java.util.concurrent.Executor;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class StateStore implements StateView, AutoCloseable {
     private PageStore store;
     private StateMachine machine;
     private YieldHook applyYield = YieldHook.NONE;
+    private Executor readers = Runnable::run;
     private Runnable onReplaced = () -> {};
     private boolean isInstallExpected;
     private long durableMemberChanges;
@@ -156,7 +158,7 @@ public final class StateStore implements StateView, AutoCloseable {
                 store.spaceReleased(),
                 store.spaceCut(),
                 store.isConverting(),
-                store.pageCache().isCold(),
+                store.pageCache().hasMissedLately(),
                 clock.nanoTime());
     }
 
@@ -194,6 +196,17 @@ public final class StateStore implements StateView, AutoCloseable {
         space.indexBytes(machine.indexes().copiedBytesMax());
     }
 
+    /** Sets what runs the reads that fill the page cache. Until then they run on the node's thread. */
+    public void readers(Executor value) {
+        readers = value;
+        store.pageCache().readers(readers);
+    }
+
+    /** Ends the waits for disk reads that have ended. Call once a duty cycle, before anything reads the state. */
+    public void pollDiskReads(long nowNs) {
+        store.pageCache().poll(nowNs);
+    }
+
     /** Applies the next committed entry. {@code reply} is null if no client of this member waits for it. */
     public void apply(long logIndex, EntryView entry, ReplyEncoder reply) {
         machine.apply(
@@ -215,6 +228,7 @@ public final class StateStore implements StateView, AutoCloseable {
 
     /** Replaces the state with the received snapshot. No checkpoint is in progress. */
     public void installSnapshot() {
+        store.pageCache().abandonReads();
         current.close();
         adopt(exchange.installIncoming());
         isInstallExpected = false;
@@ -328,6 +342,7 @@ public final class StateStore implements StateView, AutoCloseable {
         current = state;
         store = state.store();
         writerAgent.current(store);
+        store.pageCache().readers(readers);
         background.restart(state);
         machine = state.machine();
         machine.yieldHook(applyYield);

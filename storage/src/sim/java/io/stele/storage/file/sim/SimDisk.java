@@ -4,6 +4,7 @@ import io.stele.storage.file.FileNames;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StorageException.Kind;
+import io.stele.storage.file.StoredFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,7 +27,8 @@ public final class SimDisk {
 
     private final TreeMap<String, SimImage> files = new TreeMap<>();
     private FaultPlan plan = FaultPlan.NONE;
-    private boolean isCold;
+    private long blockingReads;
+    private int loadsToFail;
     private long quota = Long.MAX_VALUE;
     private long callCount;
     private long totalCallCount;
@@ -264,13 +266,33 @@ public final class SimDisk {
         }
     }
 
-    /** Whether files report a cold page cache, which makes their callers prefetch. */
-    public synchronized SimDisk cold(boolean value) {
-        isCold = value;
-        return this;
+    /**
+     * Drops about this share of each file from the page cache. Page faults are not simulated, so this also counts as
+     * the blocking read by which a node notices.
+     */
+    public synchronized void evict(long seed, double share) {
+        SplittableRandom choice = new SplittableRandom(seed);
+        int runSectors = 1 << choice.nextInt(5);
+        files.values().forEach(image -> image.evict(choice, share, runSectors));
+        blockingReads++;
     }
 
-    synchronized boolean isCold() {
-        return isCold;
+    /** Makes the next reads of the reader threads fail, as a passing fault would. */
+    public synchronized void failLoads(int count) {
+        loadsToFail = count;
+    }
+
+    /** Evictions, and system calls other than {@link StoredFile#load} that read uncached sectors. */
+    public synchronized long blockingReads() {
+        return blockingReads;
+    }
+
+    void onBlockingRead() {
+        blockingReads++;
+    }
+
+    boolean failsLoad() {
+        loadsToFail = Math.max(-1, loadsToFail - 1);
+        return loadsToFail >= 0;
     }
 }

@@ -34,6 +34,8 @@ final class SimImage {
     private final List<Mapping> mappings = new ArrayList<>();
     /** Sectors that cannot be read. */
     private final BitSet unreadable = new BitSet();
+    /** Sectors that are not in the page cache. A mapping shows them all the same, as a page fault would. */
+    private final BitSet evicted = new BitSet();
 
     /** A file that holds these bytes durably; takes ownership of the array. */
     SimImage(byte[] bytes) {
@@ -105,6 +107,7 @@ final class SimImage {
         clean.resize(newLength);
         int cut = (newLength + SECTOR_LENGTH - 1) / SECTOR_LENGTH;
         unreadable.clear(cut, Math.max(cut, unreadable.length()));
+        evicted.clear(cut, Math.max(cut, evicted.length()));
         fillMappings(newLength, CUT);
         return this;
     }
@@ -121,6 +124,24 @@ final class SimImage {
     boolean isReadable(long position, int count) {
         int bad = unreadable.nextSetBit((int) (position / SECTOR_LENGTH));
         return bad < 0 || (long) bad * SECTOR_LENGTH >= position + count;
+    }
+
+    /** Evicts each run of {@code runSectors} with this probability. */
+    void evict(SplittableRandom random, double share, int runSectors) {
+        for (int sector = 0; sector < cache.length() / SECTOR_LENGTH; sector += runSectors) {
+            if (random.nextDouble() < share) {
+                evicted.set(sector, sector + runSectors);
+            }
+        }
+    }
+
+    boolean isCached(long position, int count) {
+        int missing = evicted.nextSetBit((int) (position / SECTOR_LENGTH));
+        return (missing < 0 || (long) missing * SECTOR_LENGTH >= position + count) && isReadable(position, count);
+    }
+
+    void onCached(long position, int count) {
+        evicted.clear((int) (position / SECTOR_LENGTH), (int) ((position + count + SECTOR_LENGTH - 1) / SECTOR_LENGTH));
     }
 
     /** Makes a sector unreadable. Code that accesses it without probing sees garbage, where a real disk would fault. */
@@ -152,6 +173,7 @@ final class SimImage {
         if (!unreadable.isEmpty()) {
             writeUnreadable(position, position + count);
         }
+        onCached(position, count);
         if (position + count > cache.length()) {
             cache.resize(position + count);
             clean.resize(position + count);

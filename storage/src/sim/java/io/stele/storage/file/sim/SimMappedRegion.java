@@ -35,6 +35,12 @@ final class SimMappedRegion implements MappedRegion {
     }
 
     @Override
+    public boolean isCached(int offset, int count) {
+        buffer.boundsCheck(offset, count);
+        return file.isCached(position + offset, count);
+    }
+
+    @Override
     public void sync(int offset, int count) {
         buffer.boundsCheck(offset, count);
         file.sync((int) position + offset, (int) position + offset + count);

@@ -73,8 +73,26 @@ final class SimStoredFile implements StoredFile {
     }
 
     @Override
-    public boolean isCold() {
-        return store.disk().isCold();
+    public long blockingReads() {
+        return store.disk().blockingReads();
+    }
+
+    @Override
+    public boolean load(long position, ByteBuffer discarded) {
+        int length = discarded.remaining();
+        synchronized (store.disk()) {
+            if (closed || store.disk().failsLoad() || !image.isReadable(position, length)) {
+                return false;
+            }
+            image.onCached(position, length);
+            return true;
+        }
+    }
+
+    boolean isCached(long position, int length) {
+        synchronized (store.disk()) {
+            return image.isCached(position, length);
+        }
     }
 
     @Override
@@ -148,6 +166,10 @@ final class SimStoredFile implements StoredFile {
     public boolean isReadable(long position, int length) {
         checkOpen();
         synchronized (store.disk()) {
+            if (!image.isCached(position, length)) {
+                store.disk().onBlockingRead();
+                image.onCached(position, length);
+            }
             return image.isReadable(position, length);
         }
     }

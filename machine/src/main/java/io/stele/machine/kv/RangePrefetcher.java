@@ -1,0 +1,96 @@
+package io.stele.machine.kv;
+
+import io.stele.index.KeyRecord;
+import io.stele.machine.record.Bytes;
+import io.stele.storage.page.Slice;
+import io.stele.transport.codec.SortTarget;
+import org.agrona.DirectBuffer;
+
+/** The lookups of a range's next slice, for a probe. */
+final class RangePrefetcher {
+    private final KeySpace space;
+    private final Prefetcher prefetcher;
+    private final Prefetcher.Rows onLive = this::onLive;
+    private final Prefetcher.Rows onDeleted = this::onDeleted;
+
+    private RangeQuery query;
+    private long revision;
+    private long pairsLeft;
+    private boolean endsAtLimit;
+    private boolean wantsValues;
+    private long rowsLeft;
+    private long bytesBegin;
+    private long bytesMax;
+    private long keyBytes;
+    /** The live key at which the probe stopped; null if it reached the end of the range. */
+    private Slice lastKey;
+
+    RangePrefetcher(KeySpace space) {
+        this.space = space;
+        prefetcher = space.prefetcher;
+    }
+
+    /**
+     * Describes the scan.
+     *
+     * @param pairsLeft the rows that the scan still wants
+     * @param isCounted whether the count is known, so that the scan ends after those rows
+     * @param isWhole whether a sorted range is delivered without another probe
+     */
+    RangePrefetcher of(RangeQuery newQuery, long atRevision, long pairsLeft, boolean isCounted, boolean isWhole) {
+        query = newQuery;
+        revision = atRevision;
+        this.pairsLeft = pairsLeft;
+        endsAtLimit = isCounted;
+        boolean sortsByValue = query.sortTarget == SortTarget.VALUE.value();
+        wantsValues = !query.countOnly && (query.isSorted() ? isWhole || sortsByValue : !query.keysOnly);
+        return this;
+    }
+
+    /** Looks up about this many rows or bytes from a key on. */
+    void rows(DirectBuffer from, int offset, int length, int rows, int bytes) {
+        rowsLeft = rows;
+        bytesBegin = prefetcher.valueBytes();
+        bytesMax = query.isSorted() ? Integer.MAX_VALUE : bytes;
+        keyBytes = 0;
+        lastKey = null;
+        prefetcher.liveKeys(query.range(), from, offset, length, onLive);
+        if (revision < space.revision()) {
+            rowsLeft = rows;
+            prefetcher.deletedKeys(query.range(), from, offset, length, onDeleted);
+        }
+    }
+
+    private boolean onLive(Slice key, KeyRecord newest) {
+        boolean isCurrent = newest.modRevision <= revision;
+        boolean isMatch = isCurrent && query.accepts(newest.modRevision, newest.createRevision);
+        boolean isSent = isMatch && pairsLeft-- > 0;
+        if (!isCurrent || (isSent && wantsValues)) {
+            prefetcher.probe.attempt(() -> prefetcher.versionAt(newest, revision, true));
+        }
+        if (!isCurrent && newest.createRevision <= revision && !query.hasFilters()) {
+            pairsLeft--;
+        }
+        keyBytes += isSent && query.keysOnly ? key.length() : 0;
+        long bytes = prefetcher.valueBytes() - bytesBegin + keyBytes;
+        // Rows that are only counted add nothing to the reply, so only their number ends the slice.
+        boolean isFull = !query.countOnly && pairsLeft >= 0 && bytes >= prefetcher.lead(bytesMax);
+        boolean goesOn = --rowsLeft > 0 && !isFull && (pairsLeft >= 0 || !endsAtLimit);
+        lastKey = goesOn ? null : key;
+        return goesOn;
+    }
+
+    private boolean onDeleted(Slice key, KeyRecord tombstone) {
+        if (lastKey != null && compare(key, lastKey) > 0) {
+            return false;
+        }
+        if (tombstone.modRevision > revision) {
+            prefetcher.probe.attempt(() -> prefetcher.versionAt(tombstone, revision, false));
+        }
+        return --rowsLeft > 0;
+    }
+
+    private static int compare(Slice a, Slice b) {
+        return Bytes.compare(a.buffer(), a.offset(), a.length(), b.buffer(), b.offset(), b.length());
+    }
+}

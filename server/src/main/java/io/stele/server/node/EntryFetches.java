@@ -1,0 +1,99 @@
+package io.stele.server.node;
+
+import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.state.StateView;
+import io.stele.storage.page.Fetch;
+import io.stele.storage.wal.EntryView;
+
+/**
+ * While the store is cold, has the blocks of the next entries read, from the moment that they are appended. The reads
+ * overlap each other, the fsync and the replication. An entry is probed against the state before the entries that
+ * precede it; what those change is cached anyway.
+ */
+final class EntryFetches {
+    /** How far beyond the applied index entries are probed. */
+    private static final int ENTRIES_MAX = 256;
+
+    private final ReplicatedLog log;
+    private final StateView state;
+    private final CycleTime time;
+    private final EntryView entry = new EntryView();
+    private final Slot[] slots = new Slot[ENTRIES_MAX];
+
+    EntryFetches(ReplicatedLog log, StateView state, CycleTime time) {
+        this.log = log;
+        this.state = state;
+        this.time = time;
+    }
+
+    /** Probes the entries that are new or whose reads have ended; returns how many. */
+    int doWork() {
+        if (!state.machine().isCold()) {
+            return 0;
+        }
+        long from = state.machine().appliedIndex() + 1;
+        long to = Math.min(log.appendedIndex(), from + ENTRIES_MAX - 1);
+        long beganNs = from > to ? 0 : time.source().nanoTime();
+        int workCount = 0;
+        for (long logIndex = from; logIndex <= to; logIndex++) {
+            Slot slot = slot(logIndex);
+            if (!slot.isReady && !slot.fetch.isWaiting() && slot.term >= 0) {
+                probe(slot);
+                workCount++;
+                if (time.quota().isUsedUp(beganNs, time.source().nanoTime())) {
+                    break;
+                }
+            }
+        }
+        return workCount;
+    }
+
+    /** Whether the next entry can be applied without waiting for the disk. */
+    boolean isReady(long logIndex) {
+        if (!state.machine().isCold()) {
+            return true;
+        }
+        Slot slot = slot(logIndex);
+        if (!slot.isReady && !slot.fetch.isWaiting()) {
+            probe(slot);
+        }
+        return slot.isReady;
+    }
+
+    private void probe(Slot slot) {
+        log.read(slot.logIndex, entry);
+        boolean isAwaited = log.status().isLeader(); // the leader answers forwarded writes too
+        slot.isReady = state.machine()
+                .fetch(
+                        slot.logIndex,
+                        entry.type(),
+                        entry.buffer(),
+                        entry.offset(),
+                        entry.length(),
+                        isAwaited,
+                        slot.fetch);
+    }
+
+    /** Another leader may have replaced the entry, so its term is part of its identity. */
+    private Slot slot(long logIndex) {
+        int at = (int) (logIndex % ENTRIES_MAX);
+        long term = log.termAt(logIndex);
+        if (slots[at] == null || slots[at].logIndex != logIndex || slots[at].term != term) {
+            slots[at] = new Slot(logIndex, term);
+        }
+        return slots[at];
+    }
+
+    private static final class Slot {
+        final long logIndex;
+        final long term;
+        final Fetch fetch = new Fetch();
+        boolean isReady;
+
+        Slot(long logIndex, long term) {
+            this.logIndex = logIndex;
+            this.term = term;
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.stele.server.node.request;
+
+import static io.stele.machine.AuthRequests.change;
+import static io.stele.machine.AuthRequests.grant;
+import static io.stele.machine.AuthRequests.password;
+import static io.stele.machine.AuthRequests.revoke;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.machine.AuthRequests;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.model.Request;
+import io.stele.server.node.SimCluster;
+import io.stele.transport.ApiError;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.PermissionType;
+import io.stele.transport.peer.sim.SimPeerFaults;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Requests for uncached data, on members whose disk reads end only when the test lets them. */
+final class ColdReadsTest {
+    private static final String VALUE = "v".repeat(9000);
+    private static final Caller ROOT = new Caller("", "root", "host:1", false);
+
+    private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
+    private final SimCluster.Member leader = cluster.leader();
+    private final Queue<Runnable> reads = new ArrayDeque<>();
+
+    @BeforeEach
+    void fill() {
+        cluster.until("extents", () -> leader.node.machine().featureLevel() >= FeatureLevel.VALUE_EXTENTS);
+        for (int i = 0; i < 40; i++) {
+            assertEquals("ok", leader.putNow("key" + i, VALUE));
+        }
+        leader.node.store().pin().close(); // writes the buffered values
+        leader.node.readers(reads::add);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldServeAConnectionWhileOneOfItsReadsWaits() {
+        evict(leader);
+        leader.get(1, "key39", false);
+        leader.put(2, "other", "1");
+        endReadsUntil(() -> leader.receive() != null);
+        endReadsUntil(() -> leader.receive() != null);
+
+        leader.get(3, "key5", false);
+        cluster.until("parked", () -> parkedCount() == 1);
+        assertEquals("ok", leader.putNow("other", "2"));
+        assertEquals("2", leader.getNow("other", false));
+
+        endReadsUntil(() -> parkedCount() == 0);
+        assertEquals(VALUE, leader.answer());
+    }
+
+    @Test
+    void shouldAuthorizeAParkedReadAgain() {
+        admin(
+                password(AuthChange.USER_ADD, "root", "secret"),
+                change(AuthChange.USER_GRANT, "root", "root"),
+                password(AuthChange.USER_ADD, "u", "secret"),
+                change(AuthChange.ROLE_ADD, "r", ""),
+                grant("r", PermissionType.READ, "key5", ""),
+                change(AuthChange.USER_GRANT, "u", "r"),
+                change(AuthChange.ENABLE, "", ""));
+        evict(leader);
+        SimClient user = send(new Caller("", "u", "host:2", false), AuthRequests.of(Request.get("key5")));
+        cluster.until("parked", () -> parkedCount() == 1);
+
+        admin(revoke("r", "key5", ""));
+        endReadsUntil(() -> parkedCount() == 0);
+
+        assertEquals(ApiError.PERMISSION_DENIED, errorOf(user));
+    }
+
+    @Test
+    void shouldRefuseReadsBeyondTheMemoryForParkedOnesAndForgetThoseOfAClosedConnection() {
+        evict(leader);
+        int keyLength = 30_000;
+        SimClient client = leader.connect();
+        DirectBuffer get = AuthRequests.of(Request.get("k".repeat(keyLength)));
+        byte[] refusal = null;
+        for (int sent = 0; refusal == null; sent++) {
+            assertTrue(sent < 2 * ColdReads.BYTES_MAX / keyLength, "no read was refused");
+            assertTrue(client.send(get, 0, get.capacity()));
+            cluster.round();
+            refusal = client.receive();
+        }
+        assertEquals(ApiError.TOO_MANY_REQUESTS, AuthRequests.error(new UnsafeBuffer(refusal)));
+        assertTrue(parkedCount() > 0.9 * ColdReads.BYTES_MAX / keyLength, "" + parkedCount());
+
+        client.cut();
+
+        cluster.until("forgotten", () -> parkedCount() == 0);
+    }
+
+    @Test
+    void shouldReadForAnEntryBeforeItIsCommittedAndApplyItAfterwards() {
+        SimCluster.Member follower = cluster.follower();
+        Queue<Runnable> followerReads = new ArrayDeque<>();
+        follower.node.readers(followerReads::add);
+        evict(leader);
+        evict(follower);
+        long applied = leader.node.machine().appliedIndex();
+        cluster.members.forEach(member -> member.pauseFsync(20_000_000));
+
+        leader.put(1, "key5", "new");
+        cluster.until("both read", () -> !reads.isEmpty() && !followerReads.isEmpty());
+        assertEquals(applied, leader.node.raft().commitIndex());
+
+        cluster.rounds(200);
+        assertTrue(leader.isLeader() && leader.node.raft().commitIndex() > applied);
+        assertEquals(applied, leader.node.machine().appliedIndex());
+        assertFalse(reads.isEmpty());
+        endReadsUntil(() -> leader.node.machine().appliedIndex() > applied);
+        assertEquals("ok", leader.answer());
+    }
+
+    private void evict(SimCluster.Member member) {
+        cluster.rounds(20);
+        member.disk.evict(1, 1);
+        cluster.until("cold", () -> member.node.machine().isCold());
+    }
+
+    private void endReadsUntil(BooleanSupplier condition) {
+        cluster.until("the reads have helped", () -> {
+            while (!reads.isEmpty()) {
+                reads.poll().run();
+            }
+            return condition.getAsBoolean();
+        });
+    }
+
+    private int parkedCount() {
+        return leader.node.nodeAgent().parkedReadCount();
+    }
+
+    private void admin(DirectBuffer... requests) {
+        for (DirectBuffer request : requests) {
+            assertNull(errorOf(send(ROOT, request)));
+        }
+    }
+
+    private SimClient send(Caller caller, DirectBuffer request) {
+        SimClient client = leader.connect().caller(caller);
+        client.send(request, 0, request.capacity());
+        return client;
+    }
+
+    private ApiError errorOf(SimClient client) {
+        byte[][] frame = new byte[1][];
+        cluster.until("a reply", () -> (frame[0] = client.receive()) != null);
+        return AuthRequests.error(new UnsafeBuffer(frame[0]));
+    }
+}

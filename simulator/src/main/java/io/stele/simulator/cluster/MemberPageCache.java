@@ -1,0 +1,112 @@
+package io.stele.simulator.cluster;
+
+import io.stele.machine.StateMachine;
+import io.stele.server.node.Node;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Sometimes;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+
+/** Evicts one member's pages, and stands in for its reader threads: their reads end late, in any order, or fail. */
+final class MemberPageCache {
+    private static final long READ_NS = SimTime.MS_NS;
+    private static final int EVICTIONS_PER_FAILURE = 8;
+
+    private record Read(long dueNs, long number, Runnable task) {}
+
+    private final ClusterWorld world;
+    private final SimMember member;
+    private final SplittableRandom random;
+    private final int readSlot;
+    private final int evictionSlot;
+    private final long evictionPeriodNs;
+    private final int readsPerSlowRead;
+    private final PriorityQueue<Read> reads =
+            new PriorityQueue<>(Comparator.comparingLong(Read::dueNs).thenComparingLong(Read::number));
+
+    private long readCount;
+
+    // As of the last duty cycle.
+    private int parkedCount;
+    private StateMachine machine;
+    private long compactRevision;
+    private long authRevision;
+
+    MemberPageCache(ClusterWorld world, SimMember member) {
+        this.world = world;
+        this.member = member;
+        random = world.prng.stream(Decision.PAGE_CACHE, member.number, 0);
+        evictionPeriodNs = (5L << random.nextInt(7)) * SimTime.MS_NS;
+        readsPerSlowRead = 4 << random.nextInt(7);
+        readSlot = world.scheduler.add(this::endRead);
+        evictionSlot = world.scheduler.add(this::evict);
+    }
+
+    void onOpened(Node node) {
+        reads.clear();
+        parkedCount = 0;
+        node.readers(this::startRead);
+        world.scheduler.set(evictionSlot, world.time.nanoTime() + random.nextLong(evictionPeriodNs));
+    }
+
+    /** Counts what has happened to the state while reads were parked. */
+    void afterCycle(Node node) {
+        StateMachine now = node.machine();
+        int stillParked = Math.min(parkedCount, node.nodeAgent().parkedReadCount());
+        if (parkedCount > 0 && now != machine) {
+            world.coverage.note(Sometimes.PARKED_ACROSS_SNAPSHOT);
+        }
+        if (stillParked > 0 && now.compactRevision() != compactRevision) {
+            world.coverage.note(Sometimes.PARKED_ACROSS_COMPACTION);
+        }
+        if (stillParked > 0 && now.auth().revision() != authRevision) {
+            world.coverage.note(Sometimes.PARKED_ACROSS_PERMISSION_CHANGE);
+        }
+        if (node.nodeAgent().parkedReadCount() > parkedCount) {
+            world.coverage.note(Sometimes.READ_PARKED);
+        }
+        parkedCount = node.nodeAgent().parkedReadCount();
+        machine = now;
+        compactRevision = now.compactRevision();
+        authRevision = now.auth().revision();
+    }
+
+    private void evict() {
+        if (!member.isUp() || world.isFaultPhaseOver) {
+            return;
+        }
+        member.disk.evict(random.nextLong(), random.nextBoolean() ? 1 : random.nextDouble());
+        if (random.nextInt(EVICTIONS_PER_FAILURE) == 0) {
+            member.disk.failLoads(1 + random.nextInt(4));
+            world.coverage.note(Sometimes.READER_FAILED);
+        }
+        world.scheduler.set(evictionSlot, world.time.nanoTime() + ClusterOptions.around(random, evictionPeriodNs));
+    }
+
+    private void startRead(Runnable task) {
+        boolean isSlow = !world.isFaultPhaseOver && random.nextInt(readsPerSlowRead) == 0;
+        long delayNs = 1 + random.nextLong(isSlow ? world.options.electionMs * SimTime.MS_NS : READ_NS);
+        long dueNs = world.time.nanoTime() + delayNs;
+        reads.add(new Read(dueNs, readCount++, task));
+        world.scheduler.sooner(readSlot, dueNs);
+    }
+
+    private void endRead() {
+        long nowNs = world.time.nanoTime();
+        if (!member.isUp() || reads.isEmpty()) {
+            return;
+        }
+        if (member.isStalled()) {
+            world.scheduler.set(readSlot, nowNs + READ_NS);
+            return;
+        }
+        while (!reads.isEmpty() && reads.peek().dueNs <= nowNs) {
+            reads.poll().task.run();
+            member.wake(nowNs);
+        }
+        if (!reads.isEmpty()) {
+            world.scheduler.set(readSlot, reads.peek().dueNs);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.stele.storage.page;
+
+/**
+ * Finds the blocks that an operation needs and the page cache lacks, without waiting for the disk. Node thread.
+ *
+ * <p>A probe runs lookups that change nothing. A lookup that meets an uncached block ends there, and a reader thread
+ * reads the block. The caller probes again when those reads have ended, and executes its operation once a probe has
+ * missed nothing. The operation does not depend on its probe: a block that the probe overlooked, or that has been
+ * evicted since, only makes the node thread wait. A cursor that a probe has used must seek again.
+ */
+public final class CacheProbe {
+    /** Then the operation runs and waits: it needs more blocks than stay cached, or a long chain of them. */
+    static final int ROUNDS_MAX = 64;
+
+    private final Pages pages;
+    private final PageCachePolicy cache;
+
+    /** A probe of the store's current state. */
+    public CacheProbe(PageStore store) {
+        this(store.pages());
+    }
+
+    CacheProbe(Pages pages) {
+        this.pages = pages;
+        cache = pages.cache();
+    }
+
+    /** Whether operations should be probed. While the store is warm they are not, and pay nothing. */
+    public boolean isCold() {
+        return cache.isCold();
+    }
+
+    /** Likewise for a long operation that began warm, and may have waited for the disk since. Costs a system call. */
+    public boolean hasTurnedCold() {
+        return !cache.isCold() && cache.sample();
+    }
+
+    /** Returns true if the operation should run now, and false if it should wait for {@code fetch}. */
+    public boolean run(Fetch fetch, Runnable lookups) {
+        if (fetch.isWaiting()) {
+            return false;
+        }
+        if (!isCold() || fetch.roundCount >= ROUNDS_MAX) {
+            fetch.roundCount = 0;
+            return true;
+        }
+        boolean isCached = runAlways(fetch, lookups);
+        if (!isCached) {
+            cache.onMiss();
+        }
+        return isCached;
+    }
+
+    /** Probes a warm store too, and does not make it cold. */
+    boolean runAlways(Fetch fetch, Runnable lookups) {
+        pages.residency().begin(fetch);
+        try {
+            attempt(lookups);
+        } finally {
+            pages.residency().end();
+            cache.reads().dispatch();
+        }
+        fetch.roundCount = fetch.isWaiting() ? fetch.roundCount + 1 : 0;
+        return !fetch.isWaiting();
+    }
+
+    /** Within a probe: runs a lookup on which the next ones do not depend. False if it ended at an uncached block. */
+    public boolean attempt(Runnable lookup) {
+        try {
+            lookup.run();
+            return true;
+        } catch (NotCached e) {
+            return false;
+        }
+    }
+
+    /** Within a probe: whether the operation has to wait anyway, so that it may as well look further ahead. */
+    public boolean hasMissed() {
+        return pages.residency().fetch().isWaiting();
+    }
+
+    /** Within a probe: whether this round takes no more reads. */
+    public boolean isFull() {
+        return cache.reads().isFull(pages.residency().fetch());
+    }
+}

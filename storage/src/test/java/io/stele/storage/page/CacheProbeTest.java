@@ -1,0 +1,214 @@
+package io.stele.storage.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.file.sim.SimDisk;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Reads through the reader threads, whose tasks this test runs itself. */
+final class CacheProbeTest {
+    private static final int KEYS = 600;
+    private static final int VALUE_BYTES = 5000;
+
+    private final SimDisk disk = new SimDisk();
+    private final FileStore files = disk.mount();
+    private final PageStoreContext context = new PageStoreContext().regionBytes(1 << 20);
+    private final ArrayDeque<Runnable> running = new ArrayDeque<>();
+    private PageStore store;
+    private BTree tree;
+    private CacheProbe probe;
+    private long nowNs;
+    private long blockingReads;
+
+    @BeforeEach
+    void openEvictedStore() {
+        store = PageStore.open(files, context);
+        store.tree(1).useExtents((key, value, into) -> 0);
+        for (int i = 0; i < KEYS; i++) {
+            store.tree(1).put(key(i), 0, Integer.BYTES, new UnsafeBuffer(new byte[VALUE_BYTES]), 0, VALUE_BYTES, false);
+        }
+        store.checkpoint();
+        store.close();
+        store = PageStore.open(files, context);
+        store.pageCache().readers(running::add);
+        tree = store.tree(1);
+        probe = new CacheProbe(store);
+        poll();
+        assertFalse(probe.isCold());
+        evict();
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+        files.close();
+    }
+
+    @Test
+    void shouldReadABlockOnceForAllThatWaitForIt() {
+        Fetch first = new Fetch();
+        Fetch second = new Fetch();
+        assertFalse(get(first, 7));
+        assertFalse(get(second, 7));
+        assertEquals(1, running.size());
+
+        endReads();
+
+        assertFalse(first.isWaiting() || second.isWaiting());
+        await(() -> get(first, 7));
+        assertTrue(tree.get(key(7), 0, Integer.BYTES, new Slice()));
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
+    void shouldStartTheReadOfAGetWhileALongReadIsQueued() {
+        await(() -> probe.run(new Fetch(), () -> tree.get(key(0), 0, Integer.BYTES, null)));
+        Fetch list = new Fetch();
+        probe.run(list, () -> {
+            for (int i = 0; i < KEYS; i += 4) {
+                fetchValue(i);
+            }
+        });
+        int ofList = running.size();
+        assertTrue(ofList > PageCachePolicy.READS_MAX / 2 && ofList < PageCachePolicy.READS_MAX, "" + ofList);
+
+        Fetch get = new Fetch();
+        assertFalse(get(get, KEYS - 2));
+        assertEquals(ofList + 1, running.size());
+        running.pollLast().run();
+        poll();
+
+        assertTrue(get(get, KEYS - 2));
+        assertTrue(list.isWaiting());
+    }
+
+    @Test
+    void shouldReadAgainWhatAReaderThreadCouldNotRead() {
+        disk.failLoads(Integer.MAX_VALUE);
+        Fetch fetch = new Fetch();
+        assertTrue(await(() -> get(fetch, 7)) < 8);
+        assertTrue(tree.get(key(7), 0, Integer.BYTES, new Slice()));
+    }
+
+    @Test
+    void shouldReportAPageThatBecameUnreadableAfterItWasVerified() {
+        assertTrue(tree.get(key(7), 0, Integer.BYTES, null));
+        disk.wearOut(context.fileName(), (long) tree.root().block * context.blockBytes());
+        Fetch fetch = new Fetch();
+
+        StorageException damage = assertThrows(StorageException.class, () -> await(() -> get(fetch, 7)));
+
+        assertEquals(StorageException.Kind.CORRUPT, damage.kind());
+        assertTrue(damage.getMessage().endsWith("cannot be read from the disk"), damage.getMessage());
+    }
+
+    @Test
+    void shouldLetAnOperationRunWhoseBlocksNeverStayCached() {
+        Fetch fetch = new Fetch();
+        assertEquals(CacheProbe.ROUNDS_MAX, await(() -> {
+            evict();
+            return get(fetch, 7);
+        }));
+    }
+
+    @Test
+    void shouldBeWarmAgainOnceProbesMissNothing() {
+        Fetch fetch = new Fetch();
+        await(() -> get(fetch, 7));
+        for (int i = 0; i < PageCachePolicy.HITS_UNTIL_WARM && probe.isCold(); i++) {
+            assertTrue(get(fetch, 7));
+        }
+        assertFalse(probe.isCold());
+        assertTrue(probe.run(fetch, () -> assertTrue(false, "a warm store is not probed")));
+    }
+
+    @Test
+    void shouldScanAViewWithFewReadsAndWithoutWaiting() {
+        int count = 0;
+        try (ReadView view = store.pin()) {
+            await(() -> view.isReadyToScan(1, null, VALUE_BYTES));
+            Cursor scan = view.scan(1);
+            for (boolean isOnEntry = scan.first(); isOnEntry; isOnEntry = scan.next(), count++) {
+                await(() -> view.isReadyToScan(1, scan, 2 * VALUE_BYTES));
+                assertEquals(VALUE_BYTES, scan.value().length());
+            }
+        }
+        assertEquals(KEYS, count);
+        assertEquals(blockingReads, disk.blockingReads());
+        assertTrue(
+                store.pageCache().readCount() < KEYS / 10,
+                "" + store.pageCache().readCount());
+    }
+
+    @Test
+    void shouldScrubEverythingWithoutWaiting() {
+        Scrubber scrubber = new Scrubber(store);
+        long bytes = 0;
+        for (boolean isComplete = false; !isComplete; endReads()) {
+            isComplete = scrubber.step(64 * 1024);
+            bytes += scrubber.stepBytes();
+        }
+        assertTrue(bytes > (long) KEYS * VALUE_BYTES, "" + bytes);
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
+    void shouldReleaseWaitersWhenTheStoreIsReplaced() {
+        Fetch fetch = new Fetch();
+        assertFalse(get(fetch, 7));
+        store.pageCache().abandonReads();
+        assertFalse(fetch.isWaiting());
+    }
+
+    private boolean get(Fetch fetch, int number) {
+        return probe.run(fetch, () -> fetchValue(number));
+    }
+
+    private void fetchValue(int number) {
+        assertTrue(tree.get(key(number), 0, Integer.BYTES, null));
+        assertEquals(VALUE_BYTES, tree.fetchFoundValue());
+    }
+
+    /** Returns the rounds of reads. */
+    private int await(BooleanSupplier isReady) {
+        int roundCount = 0;
+        for (; !isReady.getAsBoolean(); roundCount++) {
+            endReads();
+        }
+        return roundCount;
+    }
+
+    private void endReads() {
+        while (!running.isEmpty()) {
+            running.poll().run();
+            poll();
+        }
+    }
+
+    private void evict() {
+        disk.evict(1, 1);
+        blockingReads = disk.blockingReads();
+        poll();
+    }
+
+    private void poll() {
+        nowNs += 1_000_000;
+        store.pageCache().poll(nowNs);
+    }
+
+    private static UnsafeBuffer key(int number) {
+        return new UnsafeBuffer(
+                ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
+    }
+}
