@@ -3,6 +3,7 @@ package io.stele.machine.kv;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.Cursor;
+import io.stele.storage.page.Fetch;
 import io.stele.storage.page.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -64,6 +65,37 @@ public final class HistoryReader {
             on = cursor.next();
         }
         listener.onRevision(expected);
+    }
+
+    /**
+     * Whether {@link #read} can report this many changes or bytes without waiting for the disk. If not, ask again when
+     * {@code fetch} has ended.
+     */
+    public boolean fetch(long main, int sub, int changesMax, int bytesMax, Fetch fetch) {
+        Prefetcher prefetcher = space.prefetcher;
+        return prefetcher.run(fetch, () -> {
+            RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
+            boolean on = cursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
+            long bytes = 0;
+            for (int count = 0;
+                    on && count < prefetcher.lead(changesMax) && bytes <= prefetcher.lead(bytesMax);
+                    count++) {
+                bytes += cursor.fetchValue();
+                on = cursor.next();
+            }
+        });
+    }
+
+    /** Likewise for the versions that {@code lookups} passes to {@link #fetchVersion}. */
+    public boolean fetch(Fetch fetch, Runnable lookups) {
+        return space.prefetcher.run(fetch, lookups);
+    }
+
+    /** In a probe: a version, which need not exist any more. */
+    public void fetchVersion(long main, int sub) {
+        if (!space.prefetcher.isExhausted()) {
+            space.prefetcher.probe.attempt(() -> space.prefetcher.version(main, sub));
+        }
     }
 
     /** Reads one version, or a tombstone, that must still exist. */

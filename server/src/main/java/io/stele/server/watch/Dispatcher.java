@@ -28,6 +28,7 @@ final class Dispatcher implements MatchHandler {
     private final FrameWriter writer;
     private final WatchCatchUp catchUp;
     private final EventBatch batch;
+    private final ColdEvents cold;
     private final int sharedReceiversMin;
     private final SelectorMatch selectors = new SelectorMatch();
     private final ArrayList<WatchSession> touched = new ArrayList<>();
@@ -54,6 +55,7 @@ final class Dispatcher implements MatchHandler {
         this.log = log;
         this.slices = slices;
         batch = new EventBatch(limits.batchEvents, limits.batchBytes);
+        cold = new ColdEvents(limits);
         sharedReceiversMin = limits.sharedReceiversMin;
         this.output = output;
         this.catchUp = catchUp;
@@ -63,6 +65,7 @@ final class Dispatcher implements MatchHandler {
     /** Sets the history in which previous values are looked up. */
     void source(MachineView machine, HistoryReader history) {
         batch.source(machine, history);
+        cold.source(machine, history);
     }
 
     /** Whether a step could send the session something. */
@@ -72,7 +75,7 @@ final class Dispatcher implements MatchHandler {
 
     /**
      * Delivers one batch of the events from the group's position up to {@code (untilMain, untilSub)}, which must be
-     * ahead of it. Returns its cost, in bytes examined.
+     * ahead of it. Returns its cost, in bytes examined; 0 if the group has to wait for the disk.
      */
     int step(WatcherGroup group, long untilMain, int untilSub, long cycleNs) {
         assert group.isBefore(untilMain, untilSub);
@@ -80,11 +83,16 @@ final class Dispatcher implements MatchHandler {
         parsedBytes = 0;
         if (log.has(group.main)) {
             log.fill(batch, group.main, group.sub, untilMain, untilSub);
+        } else if (cold.isCold() && !slices.has(group.main, group.sub) && !cold.isSliceCached(group)) {
+            return awaitDisk();
         } else {
             slices.at(group.main, group.sub).fill(batch, group.main, group.sub, untilMain, untilSub);
         }
         if (batch.count() == 0) {
             throw new IllegalStateException("no event at " + group.main + "." + group.sub);
+        }
+        if (cold.isCold() && !cold.arePreviousCached(group, batch)) {
+            return awaitDisk();
         }
         int count = 0;
         long matchBytes;
@@ -105,7 +113,13 @@ final class Dispatcher implements MatchHandler {
         return (int) Math.min(Integer.MAX_VALUE / 2, Math.max(batch.bytes() + parsedBytes, matchBytes));
     }
 
-    /** Whether the last step had something to send, and all of it was refused. */
+    /** A reader thread wakes the node. */
+    private int awaitDisk() {
+        isRefused = true;
+        return 0;
+    }
+
+    /** Whether the last step had something to send, and all of it was refused or waits for the disk. */
     boolean isRefused() {
         return isRefused;
     }

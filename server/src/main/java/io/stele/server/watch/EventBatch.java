@@ -137,11 +137,19 @@ final class EventBatch {
         return EventRecordDescriptor.valueLength(buffer, offsets[event]);
     }
 
+    /** The revision of the version that the event replaced; 0 if there is none. */
+    long previousMain(int event) {
+        return EventRecordDescriptor.previousMain(buffer, offsets[event]);
+    }
+
+    int previousSub(int event) {
+        return EventRecordDescriptor.previousSub(buffer, offsets[event]);
+    }
+
     /** Reads the version that the event replaced, which must not be swept; false if the key did not exist. */
     boolean readReplaced(int event, RevisionView into) {
-        long main = EventRecordDescriptor.previousMain(buffer, offsets[event]);
-        int sub = EventRecordDescriptor.previousSub(buffer, offsets[event]);
-        return main != 0 && !history.version(main, sub, into).isTombstone();
+        long main = previousMain(event);
+        return main != 0 && !history.version(main, previousSub(event), into).isTombstone();
     }
 
     int wireOffset(int event) {

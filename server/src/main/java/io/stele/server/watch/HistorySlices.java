@@ -24,6 +24,16 @@ final class HistorySlices {
         }
     }
 
+    /** Whether {@link #at} would find the position without reading the store. */
+    boolean has(long main, int sub) {
+        for (HistorySlice slice : slices) {
+            if (slice.covers(main, sub)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The slice that holds this position, which is not compacted and not in the future. */
     HistorySlice at(long main, int sub) {
         HistorySlice oldest = slices[0];

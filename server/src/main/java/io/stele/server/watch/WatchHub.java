@@ -447,7 +447,11 @@ public final class WatchHub {
             if (live.count() == 0) {
                 live.moveTo(end, 0);
             } else if (live.main < end) {
-                bytes += dispatcher.step(live, end, 0, nowNs);
+                int stepBytes = dispatcher.step(live, end, 0, nowNs);
+                if (stepBytes == 0) {
+                    break;
+                }
+                bytes += stepBytes;
             }
             steps++;
         }

@@ -1,5 +1,6 @@
 package io.stele.server.watch;
 
+import io.stele.storage.page.Fetch;
 import java.util.ArrayList;
 
 /**
@@ -24,6 +25,11 @@ final class WatcherGroup {
     private boolean hasMoved;
 
     private int selectorCount;
+
+    /** The disk reads that its next step waits for. */
+    final Fetch historyFetch = new Fetch();
+
+    final Fetch previousFetch = new Fetch();
 
     private final WatcherIndex index;
     private final ArrayList<Watcher> members = new ArrayList<>();
