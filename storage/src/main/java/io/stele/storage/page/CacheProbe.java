@@ -4,8 +4,8 @@ package io.stele.storage.page;
  * Finds the blocks that an operation needs and the page cache lacks, without waiting for the disk. Node thread.
  *
  * <p>A probe runs lookups that change nothing. A lookup that meets an uncached block ends there, and a reader thread
- * reads the block. The caller probes again when those reads have ended, and executes its operation once a probe has
- * missed nothing. The operation does not depend on its probe: a block that the probe overlooked, or that has been
+ * reads the block. The caller asks again when those reads have ended, and executes its operation once nothing is
+ * missing. The operation does not depend on its probe: a block that the probe overlooked, or that has been
  * evicted since, only makes the node thread wait. A cursor that a probe has used must seek again.
  */
 public final class CacheProbe {
@@ -40,7 +40,7 @@ public final class CacheProbe {
         if (fetch.isWaiting()) {
             return false;
         }
-        if (!isCold() || fetch.roundCount >= ROUNDS_MAX) {
+        if (!isCold() || fetch.roundCount >= ROUNDS_MAX || (fetch.roundCount > 0 && fetch.isComplete)) {
             fetch.roundCount = 0;
             return true;
         }
@@ -53,6 +53,7 @@ public final class CacheProbe {
 
     /** Probes a warm store too, and does not make it cold. */
     boolean runAlways(Fetch fetch, Runnable lookups) {
+        fetch.isComplete = true;
         pages.residency().begin(fetch);
         try {
             attempt(lookups);
@@ -70,17 +71,20 @@ public final class CacheProbe {
             lookup.run();
             return true;
         } catch (NotCached e) {
+            pages.residency().fetch().isComplete = false;
             return false;
         }
     }
 
     /** Within a probe: whether the operation has to wait anyway, so that it may as well look further ahead. */
     public boolean hasMissed() {
-        return pages.residency().fetch().isWaiting();
+        Fetch fetch = pages.residency().fetch();
+        fetch.isComplete &= !fetch.isWaiting(); // the caller goes another way than the operation will
+        return fetch.isWaiting();
     }
 
     /** Within a probe: whether this round takes no more reads. */
     public boolean isFull() {
-        return cache.reads().isFull(pages.residency().fetch());
+        return cache.reads().isFull(pages.residency().fetch()) && hasMissed();
     }
 }

@@ -11,6 +11,8 @@ public final class Fetch {
     int blockCount;
     /** Probes in a row that have missed. */
     int roundCount;
+    /** Whether the last probe saw all that the operation needs, so that none has to follow its reads. */
+    boolean isComplete;
 
     /** For an owner that polls {@link #isWaiting}. */
     public Fetch() {

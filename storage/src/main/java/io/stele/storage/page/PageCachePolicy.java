@@ -18,6 +18,7 @@ public final class PageCachePolicy {
 
     private static final long SAMPLE_INTERVAL_NS = 1_000_000;
     private static final long REPORTED_COLD_NS = 1_000_000_000;
+    private static final long GENERATION_NS = 50_000_000;
     private static final int CACHED_PAGES_MAX = 1024;
     /** Short, because the length of a write sets the size of its folios, and a store dirties a whole folio. */
     private static final int ZEROS_BYTES = 8 * 1024;
@@ -32,11 +33,12 @@ public final class PageCachePolicy {
 
     private final BitSet evicted = new BitSet();
     private final ReadQueue reads;
-    /** Pages that a probe has found cached, each with the number of its duty cycle. Saves system calls. */
+    /** Pages that a probe has found cached, each with its generation. Saves system calls for the branches. */
     private final long[] cachedPages = new long[CACHED_PAGES_MAX];
 
     private ByteBuffer zeros;
-    private long cycle = 1;
+    private long generation = 1;
+    private long generationNs;
     private long cycleNs;
     private long sampledNs;
     private long blockingReads;
@@ -58,8 +60,11 @@ public final class PageCachePolicy {
 
     /** Call at the start of each duty cycle. Ends the waits whose reads have ended. */
     public void poll(long nowNs) {
-        cycle++;
         cycleNs = nowNs;
+        if (Math.abs(nowNs - generationNs) >= GENERATION_NS) {
+            generationNs = nowNs;
+            generation++;
+        }
         if (Math.abs(nowNs - sampledNs) >= SAMPLE_INTERVAL_NS) {
             sampledNs = nowNs;
             sample();
@@ -103,6 +108,7 @@ public final class PageCachePolicy {
         long count = reads.hasReaders() ? file.blockingReads() : 0;
         if (count != blockingReads) {
             blockingReads = count;
+            generation++;
             onMiss();
         }
         return isCold();
@@ -120,13 +126,13 @@ public final class PageCachePolicy {
         }
     }
 
-    /** Whether {@link #onCached} was called for the page in this duty cycle. */
+    /** Whether {@link #onCached} was called for the page lately, and the node has not waited for the disk since. */
     boolean wasCached(int block) {
-        return cachedPages[block % CACHED_PAGES_MAX] == (cycle << Integer.SIZE | block);
+        return cachedPages[block % CACHED_PAGES_MAX] == (generation << Integer.SIZE | block);
     }
 
     void onCached(int block) {
-        cachedPages[block % CACHED_PAGES_MAX] = cycle << Integer.SIZE | block;
+        cachedPages[block % CACHED_PAGES_MAX] = generation << Integer.SIZE | block;
     }
 
     void onValuesLeft(int region) {
@@ -144,6 +150,10 @@ public final class PageCachePolicy {
             formerValueRegions.clear(region);
             file.evict(region);
             evicted.set(region * regionBlocks, (region + 1) * regionBlocks);
+        }
+        int group = block & -Long.SIZE; // one system call for 64 blocks; the file ends with a whole group
+        if (untouched.get(block) && file.isCached(group, Long.SIZE)) {
+            untouched.clear(group, group + Long.SIZE);
         }
         boolean isUntouched = take(untouched, block, count);
         if (take(evicted, block, count) || ((isUntouched || isCold()) && !file.isCached(block, count))) {

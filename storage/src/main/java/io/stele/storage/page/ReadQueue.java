@@ -89,6 +89,9 @@ final class ReadQueue {
     /** Queues a read of the blocks. {@code fetch} waits for it, unless it is null. */
     void request(Fetch fetch, int block, int count) {
         if (isFull() || (fetch != null && isFull(fetch))) {
+            if (fetch != null) {
+                fetch.isComplete = false;
+            }
             if (fetch != null && !fetch.isWaiting()) {
                 fetch.roundCount--; // this round brings it nothing
                 join(
@@ -196,7 +199,10 @@ final class ReadQueue {
         }
         waitCount -= read.waiters.size();
         newest = newest == read ? null : newest;
-        read.waiters.forEach(Fetch::onReadEnded);
+        for (Fetch waiter : read.waiters) {
+            waiter.isComplete &= read.hasSucceeded;
+            waiter.onReadEnded();
+        }
     }
 
     private final class Read implements Runnable {

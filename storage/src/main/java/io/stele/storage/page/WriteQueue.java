@@ -9,6 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * time and in order, so a later write to the same place wins. Their bytes lie in the {@link ValueWriter}'s ring.
  */
 final class WriteQueue {
+    private static final int WRITES_PER_SAMPLE = 16;
+
     /** A power of two. A read of a value searches the queue. */
     static final int WRITES_MAX = 512;
 
@@ -23,6 +25,9 @@ final class WriteQueue {
 
     private ByteBuffer ring;
     private long prefetchedCount;
+    private long sampledCount;
+    private long blockingReads;
+    private boolean hasWaited;
     private boolean isClosed;
     private volatile long addedCount;
     private volatile long writtenCount;
@@ -154,7 +159,7 @@ final class WriteQueue {
     /** The kernel reads an uncached block that is partly written. Started together, those reads overlap. */
     private void prefetchSharedBlocks() {
         long count = addedCount;
-        if (prefetchedCount < count && file.isCold()) {
+        if (prefetchedCount < count && (file.isCold() || hasWaitedLately())) {
             for (long write = Math.max(prefetchedCount, writtenCount); write < count; write++) {
                 if (lengths[slot(write)] > 0) {
                     prefetchIfInside(positions[slot(write)]);
@@ -163,6 +168,17 @@ final class WriteQueue {
             }
             prefetchedCount = count;
         }
+    }
+
+    /** Whether this thread's writes have had to read, which the node thread does not notice. */
+    private boolean hasWaitedLately() {
+        if (writtenCount - sampledCount >= WRITES_PER_SAMPLE) {
+            long reads = file.blockingReads();
+            hasWaited = reads != blockingReads;
+            blockingReads = reads;
+            sampledCount = writtenCount;
+        }
+        return hasWaited;
     }
 
     private void prefetchIfInside(long position) {
