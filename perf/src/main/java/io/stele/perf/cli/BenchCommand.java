@@ -2,12 +2,18 @@ package io.stele.perf.cli;
 
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Scenario;
+import io.stele.perf.option.DurationConverter;
 import io.stele.perf.report.Comparison;
 import io.stele.perf.report.Summary;
+import io.stele.perf.versus.ChurnSuite;
+import io.stele.perf.versus.EverydaySuite;
+import io.stele.perf.versus.LargeSuite;
+import io.stele.perf.versus.LatencySuite;
 import io.stele.server.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -15,12 +21,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /** {@code stele-bench}: its commands, and {@code --compare}. */
 @Command(
         name = "stele-bench",
+        scope = ScopeType.INHERIT,
         mixinStandardHelpOptions = true,
+        sortOptions = false,
         version = "stele-bench " + Version.NUMBER,
         synopsisSubcommandLabel = "COMMAND",
         description = "Measures a Stele or etcd cluster, or compares two measurements.")
@@ -44,11 +53,15 @@ public final class BenchCommand implements Callable<Integer> {
         this.console = console;
     }
 
+    Console console() {
+        return console;
+    }
+
     /** The whole command line; errors come out as one line and an exit code. */
     public static CommandLine commandLine(Console console) {
         CommandLine root = new CommandLine(new BenchCommand(console));
         for (Scenario scenario : Scenario.values()) {
-            CommandLine command = new CommandLine(new LoadCommand(console, scenario));
+            CommandLine command = new CommandLine(new LoadCommand(scenario));
             command.getCommandSpec().name(scenario.label());
             command.getCommandSpec().usageMessage().description(scenario.description());
             if (scenario == Scenario.RANGE) {
@@ -56,24 +69,27 @@ public final class BenchCommand implements Callable<Integer> {
             }
             root.addSubcommand(command);
         }
-        root.addSubcommand(new SuiteCommand(console));
-        root.addSubcommand(new VersusCommand(console));
-        root.addSubcommand(new EverydayCommand(console));
-        root.addSubcommand(new LatencyCommand(console));
-        root.addSubcommand(new LargeCommand(console));
-        root.addSubcommand(new ChurnCommand(console));
-        root.addSubcommand(new DiskCommand(console));
-        root.addSubcommand(new SpaceCommand(console));
-        root.addSubcommand(new CrashCommand(console));
-        root.addSubcommand(new RejoinCommand(console));
-        root.addSubcommand(new WatchCommand(console));
-        root.addSubcommand(new LeaseCommand(console));
-        root.addSubcommand(new FencingCommand(console));
-        root.addSubcommand(new KubernetesCommand(console));
-        root.addSubcommand(new ListsCommand(console));
-        root.addSubcommand(new LabelsCommand(console));
+        CommandLine versus = new CommandLine(new VersusCommand());
+        root.addSubcommand(versus);
+        for (Class<?> suite : List.of(EverydaySuite.class, LatencySuite.class, LargeSuite.class, ChurnSuite.class)) {
+            versus.addSubcommand(new CommandLine(suite));
+            CommandLine alias = new CommandLine(suite); // its name in release 0.3.0
+            alias.getCommandSpec().usageMessage().hidden(true);
+            root.addSubcommand(alias);
+        }
+        root.addSubcommand(new DiskCommand());
+        root.addSubcommand(new SpaceCommand());
+        root.addSubcommand(new CrashCommand());
+        root.addSubcommand(new RejoinCommand());
+        root.addSubcommand(new WatchCommand());
+        root.addSubcommand(new LeaseCommand());
+        root.addSubcommand(new FencingCommand());
+        root.addSubcommand(new KubernetesCommand());
+        root.addSubcommand(new ListsCommand());
+        root.addSubcommand(new LabelsCommand());
         root.addSubcommand(new DifferentialCommand(console));
         root.addSubcommand(new JmhCommand());
+        root.registerConverter(Duration.class, new DurationConverter());
         root.setUsageHelpWidth(120);
         root.setOut(console.out());
         root.setErr(console.err());

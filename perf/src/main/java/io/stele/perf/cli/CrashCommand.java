@@ -8,17 +8,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code stele-bench crash}: kill -9 under load, restart, check every acknowledged write; many times. */
 @Command(
         name = "crash",
-        mixinStandardHelpOptions = true,
         description =
                 "Kills a node under load with SIGKILL, restarts it and checks every acknowledged write, repeatedly.")
-final class CrashCommand implements Callable<Integer> {
+final class CrashCommand extends ConsoleCommand {
     @Option(names = "--rounds", description = "Number of faults. Default: ${DEFAULT-VALUE}")
     private int rounds = 200;
 
@@ -44,7 +42,6 @@ final class CrashCommand implements Callable<Integer> {
     @Option(
             names = "--rest",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "With --members: extra pause between faults. Default: none")
     private Duration rest = Duration.ZERO;
 
@@ -56,30 +53,24 @@ final class CrashCommand implements Callable<Integer> {
             description = "Prefix of the network namespaces for CUT faults; see system-tests/scripts/partitions.")
     private String namespaces;
 
-    private final Console console;
-
-    CrashCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<String> flags = List.of("--checkpoint-bytes=" + checkpointBytes, "--wal-segment-bytes=" + 4 * 1024 * 1024);
         try (ScratchDirectory directory = new ScratchDirectory("stele-crash")) {
-            console.out().println("crash loop in " + directory.path() + ", seed " + seed);
+            print("crash loop in " + directory.path() + ", seed " + seed);
             return members > 1 ? runCluster(directory, flags) : runNode(directory, flags);
         }
     }
 
     private int runNode(ScratchDirectory directory, List<String> flags) throws IOException, InterruptedException {
-        CrashLoop loop = new CrashLoop(directory.path(), seed, flags, console.out()::println);
+        CrashLoop loop = new CrashLoop(directory.path(), seed, flags, this::print);
         List<String> violations = loop.run(rounds);
-        violations.forEach(violation -> console.out().println("VIOLATION " + violation));
+        violations.forEach(violation -> print("VIOLATION " + violation));
         if (!violations.isEmpty()) {
             return 1;
         }
         directory.onPassed();
-        console.out().println(rounds + " kills, " + loop.acknowledgedCount() + " acknowledged writes, 0 lost");
+        print(rounds + " kills, " + loop.acknowledgedCount() + " acknowledged writes, 0 lost");
         return 0;
     }
 
@@ -88,16 +79,14 @@ final class CrashCommand implements Callable<Integer> {
         List<String> flags = new ArrayList<>(commonFlags);
         flags.addAll(serverFlags);
         MemberHosts hosts = new MemberHosts(namespaces);
-        ClusterCrashLoop loop =
-                new ClusterCrashLoop(directory.path(), hosts, members, seed, flags, console.out()::println);
+        ClusterCrashLoop loop = new ClusterCrashLoop(directory.path(), hosts, members, seed, flags, this::print);
         List<String> violations = loop.run(rounds, faults, rest);
-        violations.stream().limit(20).forEach(violation -> console.out().println("VIOLATION " + violation));
-        console.out()
-                .println(loop.faultCount() + " faults of " + faults + ", " + loop.acknowledgedCount()
-                        + " acknowledged writes, "
-                        + loop.readCount() + " reads, " + violations.size() + " violations; no write for ms: median "
-                        + loop.gapMs(0.5) + ", p90 " + loop.gapMs(0.9) + ", p99 " + loop.gapMs(0.99) + ", max "
-                        + loop.gapMs(1));
+        violations.stream().limit(20).forEach(violation -> print("VIOLATION " + violation));
+        print(loop.faultCount() + " faults of " + faults + ", " + loop.acknowledgedCount()
+                + " acknowledged writes, "
+                + loop.readCount() + " reads, " + violations.size() + " violations; no write for ms: median "
+                + loop.gapMs(0.5) + ", p90 " + loop.gapMs(0.9) + ", p99 " + loop.gapMs(0.99) + ", max "
+                + loop.gapMs(1));
         if (!violations.isEmpty()) {
             return 1;
         }

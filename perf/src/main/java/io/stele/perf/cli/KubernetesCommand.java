@@ -3,34 +3,29 @@ package io.stele.perf.cli;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.ObjectPlan;
-import io.stele.perf.load.ServerMemory;
+import io.stele.perf.option.LengthConverter;
+import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench kubernetes}: the requests of an API server, to one server or to two in turns. */
 @Command(
         name = "kubernetes",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Replays kube-apiserver's request patterns over gRPC and verifies every list and event.",
             "With --peer-endpoints, the two servers alternate in each phase.",
             "Exits with 1 if the server at --endpoints returned wrong data."
         })
-final class KubernetesCommand implements Callable<Integer> {
+final class KubernetesCommand extends ConsoleCommand {
     private static final int WARM_UP_PART = 10;
     private static final double PERCENT_MEDIAN = 50;
     private static final double PERCENT_TAIL = 99;
@@ -92,20 +87,11 @@ final class KubernetesCommand implements Callable<Integer> {
     @Mixin
     private AccessOptions access;
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    KubernetesCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
-        if (objects < WARM_UP_PART || watchers < 0 || inFlight < 1 || limit < 1 || lists < 0 || valueSize < 16) {
-            throw new ParameterException(spec.commandLine(), "counts and lengths must be positive");
-        }
+        require(
+                objects >= WARM_UP_PART && watchers >= 0 && inFlight > 0 && limit > 0 && lists >= 0 && valueSize >= 16,
+                "counts and lengths must be positive");
         List<String> servers = peer == null ? List.of(endpoint) : List.of(endpoint, peer);
         List<ServerMemory> memories = new ArrayList<>();
         try {
@@ -170,13 +156,13 @@ final class KubernetesCommand implements Callable<Integer> {
         rows.add(row(results, "anonymous memory, max", result -> Figures.bytes(result.anonymousBytes())));
         rows.add(row(results, "paged lists expired", result -> Figures.count(result.expiredLists())));
         rows.add(row(results, "differences", result -> Figures.count(result.differenceCount())));
-        console.out().print(TextTable.format(heading, rows));
+        out().print(TextTable.format(heading, rows));
         for (int i = 0; i < servers.size(); i++) {
             for (String difference : results.get(i).differences()) {
-                console.out().println("DIFFERENCE " + servers.get(i) + ": " + difference);
+                print("DIFFERENCE " + servers.get(i) + ": " + difference);
             }
         }
-        console.out().flush();
+        out().flush();
     }
 
     private static List<String> row(

@@ -2,31 +2,27 @@ package io.stele.perf.cli;
 
 import io.stele.perf.labels.LabelsPlan;
 import io.stele.perf.labels.LabelsRun;
+import io.stele.perf.option.LengthConverter;
 import io.stele.perf.versus.ComparisonRunner;
 import io.stele.perf.versus.Side;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench labels}: label queries against listing and filtering on etcd, and the cost of an index. */
 @Command(
         name = "labels",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Compares selecting ten JSON objects by label with listing and filtering on etcd.",
             "Starts etcd and two Stele nodes of different size. Also measures indexed puts, puts outside the index and",
             "the heap. The compared loads alternate, after two unmeasured rounds.",
             "Takes some minutes and 10 GB in the temporary directory. Exits with 1 if a request or a result is wrong."
         })
-final class LabelsCommand implements Callable<Integer> {
+final class LabelsCommand extends ConsoleCommand {
     private static final int COUNT_MAX = 10_000_000;
     private static final int ROUNDS_MAX = 20;
     private static final int VALUE_SIZE_MAX = 1 << 20;
@@ -56,27 +52,17 @@ final class LabelsCommand implements Callable<Integer> {
     @Option(
             names = "--duration",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Length of each round of queries on Stele. Default: 1s")
     private Duration duration = Duration.ofSeconds(1);
 
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "The etcd executable. Default: etcd on the PATH")
     private String etcd = "etcd";
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    LabelsCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         LabelsPlan plan = plan();
         Side stele = Side.stele(Side.thisBuild(), List.of());
-        return ComparisonRunner.run(spec.name(), console.out(), runner -> {
+        return ComparisonRunner.run(spec.name(), out(), runner -> {
             String peer =
                     runner.start("etcd", Side.etcd(etcd), 1, false).endpoints().get(0);
             String small = runner.start("small", stele, 1, false).endpoints().get(0);
@@ -86,8 +72,8 @@ final class LabelsCommand implements Callable<Integer> {
     }
 
     private void print(String name, String figure) {
-        console.out().println(String.format(Locale.ROOT, "%-34s %s", name, figure));
-        console.out().flush();
+        print(String.format(Locale.ROOT, "%-34s %s", name, figure));
+        out().flush();
     }
 
     private LabelsPlan plan() {

@@ -1,39 +1,28 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.LeaderKills;
 import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench lease}: how fast leases are granted and renewed, and whether each ends when it should. */
 @Command(
         name = "lease",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measures lease grants and renewals, and checks when the leases expire.",
             "With --members and --kills, it starts a cluster and kills its leader. A new leader restarts all TTLs.",
             "Exits with 1 if a lease expired early, or more than an election timeout plus one second late."
         })
-final class LeaseCommand implements Callable<Integer> {
+final class LeaseCommand extends CheckCommand {
     private static final int SECOND_MS = 1000;
-
-    @Mixin
-    private ServersOptions servers;
 
     @Option(
             names = "--leases",
@@ -50,11 +39,7 @@ final class LeaseCommand implements Callable<Integer> {
     @Option(names = "--in-flight", paramLabel = "N", description = "Concurrent requests. Default: ${DEFAULT-VALUE}")
     private int inFlight = 512;
 
-    @Option(
-            names = "--duration",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "How long to keep the leases alive. Default: 30s")
+    @Option(names = "--duration", paramLabel = "TIME", description = "How long to keep the leases alive. Default: 30s")
     private Duration duration = Duration.ofSeconds(30);
 
     @Option(
@@ -63,11 +48,7 @@ final class LeaseCommand implements Callable<Integer> {
             description = "With --members: number of leader kills. Default: ${DEFAULT-VALUE}")
     private int kills;
 
-    @Option(
-            names = "--kill-every",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Interval between leader kills. Default: 10s")
+    @Option(names = "--kill-every", paramLabel = "TIME", description = "Interval between leader kills. Default: 10s")
     private Duration killEvery = Duration.ofSeconds(10);
 
     @Option(
@@ -76,30 +57,14 @@ final class LeaseCommand implements Callable<Integer> {
             description = "The servers' election timeout. Default: 250 for stele, 1000 for etcd")
     private int electionTimeoutMs;
 
-    @Option(names = "--report", paramLabel = "DIR", description = "Write findings.json, index.html and percentiles.")
-    private Path report;
-
     @Mixin
     private AccessOptions access;
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    LeaseCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (leases < 1 || ttl < 1 || connections < 1 || inFlight < 1) {
-            throw new ParameterException(spec.commandLine(), "counts and times must be positive");
-        }
-        if (kills > 0) {
-            servers.requireMembersFor("--kills");
-        }
-        int electionMs = electionTimeoutMs > 0 ? electionTimeoutMs : servers.target.equals("etcd") ? 1000 : 250;
+        require(leases > 0 && ttl > 0 && connections > 0 && inFlight > 0, "counts and times must be positive");
+        require(kills == 0 || members > 1, "--kills needs --members");
+        int electionMs = electionTimeoutMs > 0 ? electionTimeoutMs : target.equals("etcd") ? 1000 : 250;
         LeasePlan plan = new LeasePlan(
                 leases,
                 ttl,
@@ -109,38 +74,22 @@ final class LeaseCommand implements Callable<Integer> {
                 kills,
                 (int) killEvery.toSeconds(),
                 electionMs + SECOND_MS);
-        LeaseResult result = servers.areOwn()
-                ? runOnOwn(plan)
-                : LeaseRun.run(plan, servers.target, access.toAccess(), servers.endpoints, () -> {});
-        print(plan, result);
-        return result.violations().isEmpty() ? 0 : 1;
+        return passes((urls, own) -> report(plan, LeaseRun.run(plan, target, access.toAccess(), urls, () -> {
+                    own.killLeader();
+                    print("leader killed " + own.count() + " of " + kills);
+                })))
+                ? 0
+                : 1;
     }
 
-    private LeaseResult runOnOwn(LeasePlan plan) throws IOException, InterruptedException {
-        try (LeaderKills cluster = servers.start()) {
-            LeaseResult result = LeaseRun.run(plan, servers.target, access.toAccess(), cluster.endpoints(), () -> {
-                cluster.killLeader();
-                console.out().println("leader killed " + cluster.count() + " of " + kills);
-                console.out().flush();
-            });
-            if (kills > 0) {
-                ServersOptions.printKills(console, cluster);
-            }
-            if (result.violations().isEmpty()) {
-                cluster.onPassed();
-            }
-            return result;
-        }
-    }
-
-    private void print(LeasePlan plan, LeaseResult result) throws IOException {
+    private Findings report(LeasePlan plan, LeaseResult result) {
         Map<String, String> options = new LinkedHashMap<>();
-        options.put("target", servers.target);
+        options.put("target", target);
         options.put("leases", Figures.count(leases));
         options.put("ttl", result.ttl() + " s");
-        options.put("members", String.valueOf(servers.members));
+        options.put("members", String.valueOf(members));
         options.put("kills", String.valueOf(kills));
-        Findings findings = new Findings("leases " + servers.target, options);
+        Findings findings = new Findings("leases " + target, options);
         findings.figure(
                 "granted",
                 Figures.count(leases) + " of " + result.ttl() + " s, each with a key, in "
@@ -173,10 +122,7 @@ final class LeaseCommand implements Callable<Integer> {
         findings.latency("renewals", result.renewals());
         findings.latency("ends seen after their time", result.beyond());
         findings.violations(result.violations());
-        findings.print(console.out());
-        if (report != null) {
-            findings.write(report, Path.of(System.getProperty("stele.home", "")).toAbsolutePath());
-        }
+        return findings;
     }
 
     private String rate(long ns) {

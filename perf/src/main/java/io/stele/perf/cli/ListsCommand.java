@@ -3,29 +3,24 @@ package io.stele.perf.cli;
 import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
-import io.stele.perf.load.ServerMemory;
+import io.stele.perf.option.LengthConverter;
+import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench lists}: what many big lists at once cost the server, and the puts beside them. */
 @Command(
         name = "lists",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measures memory and put latency during many concurrent large lists over gRPC.",
             "Exits with 1 if a list failed or differed in length from the first."
         })
-final class ListsCommand implements Callable<Integer> {
+final class ListsCommand extends ConsoleCommand {
     private static final long ALONE_MS = 5_000;
 
     @Option(
@@ -63,20 +58,9 @@ final class ListsCommand implements Callable<Integer> {
     @Mixin
     private AccessOptions access;
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    ListsCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
-        if (lists < 1 || keys < 1 || valueSize < 1 || puts < 1) {
-            throw new ParameterException(spec.commandLine(), "counts and lengths must be positive");
-        }
+        require(lists > 0 && keys > 0 && valueSize > 0 && puts > 0, "counts and lengths must be positive");
         String prefix = "lists/" + keys + "/" + valueSize + "/";
         ListsPlan plan = new ListsPlan(prefix, keys, valueSize, lists, stream, puts, ALONE_MS);
         try (ServerMemory memory = ServerMemory.of(pid, endpoint)) {
@@ -99,7 +83,7 @@ final class ListsCommand implements Callable<Integer> {
         if (result.wrongLists() > 0) {
             findings.violations(List.of(result.wrongLists() + " lists were wrong: " + result.firstWrong()));
         }
-        findings.print(console.out());
+        findings.print(out());
     }
 
     private static String grown(long before, long most) {

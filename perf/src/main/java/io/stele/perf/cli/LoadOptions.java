@@ -4,6 +4,7 @@ import io.stele.perf.load.Access;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.Scenario;
+import io.stele.perf.option.LengthConverter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,14 +66,12 @@ final class LoadOptions {
     @Option(
             names = "--duration",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Stop after this time, such as 500ms, 10s or 2m. Default: 10s, or unlimited with --total")
     Duration duration;
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Unmeasured load before the run. Default: 3s to 20s, until JIT compilation settles")
     Duration warmUp;
 

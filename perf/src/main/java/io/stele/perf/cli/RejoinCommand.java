@@ -3,6 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.crash.RejoinPlan;
 import io.stele.perf.crash.RejoinResult;
 import io.stele.perf.crash.RejoinRun;
+import io.stele.perf.option.LengthConverter;
 import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
@@ -10,25 +11,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench rejoin}: put latency while a member catches up by snapshot. */
 @Command(
         name = "rejoin",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measures put latency while a restarted follower catches up from a snapshot.",
             "Exits with 1 if no snapshot was needed, the members differ afterwards, or --p99-ratio is exceeded."
         })
-final class RejoinCommand implements Callable<Integer> {
+final class RejoinCommand extends ConsoleCommand {
     private static final double P99 = 99;
 
     @Option(names = "--members", paramLabel = "N", description = "Cluster size, at least 3. Default: ${DEFAULT-VALUE}")
@@ -58,11 +53,7 @@ final class RejoinCommand implements Callable<Integer> {
     @Option(names = "--puts", paramLabel = "N", description = "Measured puts per second. Default: ${DEFAULT-VALUE}")
     private int puts = 1_000;
 
-    @Option(
-            names = "--phase",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Length of each baseline measurement. Default: 10s")
+    @Option(names = "--phase", paramLabel = "TIME", description = "Length of each baseline measurement. Default: 10s")
     private Duration phase = Duration.ofSeconds(10);
 
     @Option(
@@ -74,26 +65,16 @@ final class RejoinCommand implements Callable<Integer> {
     @Option(names = "--flag", description = "An extra server flag, such as --checkpoint-bytes=4194304")
     private List<String> serverFlags = List.of();
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    RejoinCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (members < 3 || bytes < missed || missed < valueSize || valueSize < 1 || puts < 1) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "requires --members >= 3, --puts >= 1 and --bytes >= --missed >= --value-size >= 1");
-        }
+        require(
+                members >= 3 && bytes >= missed && missed >= valueSize && valueSize > 0 && puts > 0,
+                "requires --members >= 3, --puts >= 1 and --bytes >= --missed >= --value-size >= 1");
         try (ScratchDirectory directory = new ScratchDirectory("stele-rejoin")) {
             RejoinPlan plan = new RejoinPlan(members, bytes, missed, valueSize, puts, phase);
-            RejoinResult result =
-                    new RejoinRun(plan, directory.path(), line -> console.err().println(line)).run(serverFlags);
+            RejoinResult result = new RejoinRun(
+                            plan, directory.path(), line -> console().err().println(line))
+                    .run(serverFlags);
             print(result);
             if (result.isEqual()) {
                 directory.onPassed(); // the figures show any other failure, and the data is large
@@ -123,7 +104,7 @@ final class RejoinCommand implements Callable<Integer> {
         findings.figure("members", result.isEqual() ? "all the same" : "DIFFER");
         String failure = failure(result);
         findings.figure("verdict", failure == null ? "PASS" : "FAIL: " + failure);
-        findings.print(console.out());
+        findings.print(out());
     }
 
     /** Returns the violation, or null. */

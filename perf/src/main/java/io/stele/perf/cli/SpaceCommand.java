@@ -3,6 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Target;
+import io.stele.perf.option.LengthConverter;
 import io.stele.perf.report.Figures;
 import io.stele.perf.space.SpaceRun;
 import java.io.IOException;
@@ -11,19 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench space}: whether disk space comes back by itself while the store serves. */
 @Command(
         name = "space",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measures how fast disk space is reclaimed after deletes and compaction.",
             "Loads and overwrites keys, deletes nine in ten, compacts, and then applies a light put load.",
@@ -31,7 +26,7 @@ import picocli.CommandLine.Spec;
             "--put-max while a plain fsync on the same disk does not.",
             "Start with an empty node; etcd needs a --quota-backend-bytes of 8 GiB."
         })
-final class SpaceCommand implements Callable<Integer> {
+final class SpaceCommand extends ConsoleCommand {
     private static final int KEPT_OF = 10;
     private static final int CONNECTIONS_MAX = 8;
     private static final String PREFIX = "space/";
@@ -91,18 +86,10 @@ final class SpaceCommand implements Callable<Integer> {
                     "Target directory size per live byte, less two WAL segments and ballast. Default: ${DEFAULT-VALUE}")
     private double ratio = 1.3;
 
-    @Option(
-            names = "--within",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Time allowed to reach --ratio. Default: 60s")
+    @Option(names = "--within", paramLabel = "TIME", description = "Time allowed to reach --ratio. Default: 60s")
     private Duration within = Duration.ofSeconds(60);
 
-    @Option(
-            names = "--put-max",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Highest put latency allowed. Default: no limit")
+    @Option(names = "--put-max", paramLabel = "TIME", description = "Highest put latency allowed. Default: no limit")
     private Duration putMax;
 
     @Option(
@@ -114,38 +101,23 @@ final class SpaceCommand implements Callable<Integer> {
     @Mixin
     private AccessOptions access;
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    SpaceCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         check();
         int connections = Math.min(CONNECTIONS_MAX, inFlight);
         KeySpace keys = new KeySpace(PREFIX, 32, keyCount, valueSize, 1);
         var plan = new SpaceRun.Plan(dataDir, overwrites, inFlight, rate, ratio, within.toSeconds(), 1);
-        ProgressLine live = console.progress(progress);
+        ProgressLine live = console().progress(progress);
         live.begin("space " + target);
-        try (Target opened = console.targets().open(target, List.of(endpoint), access.toAccess(), connections, 1)) {
-            console.out()
-                    .println("space " + opened.describe() + ": " + Figures.count(keyCount) + " keys of "
-                            + keys.keyLength() + " B, values of " + valueSize + " B");
+        try (Target opened = console().targets().open(target, List.of(endpoint), access.toAccess(), connections, 1)) {
+            print("space " + opened.describe() + ": " + Figures.count(keyCount) + " keys of " + keys.keyLength()
+                    + " B, values of " + valueSize + " B");
             try (LoadRunner runner = new LoadRunner(opened, connections)) {
                 return verdict(new SpaceRun(opened, runner, keys, plan, live, this::print).run());
             }
         } finally {
             live.end();
         }
-    }
-
-    private void print(String line) {
-        console.out().println(line);
-        console.out().flush();
     }
 
     private int verdict(SpaceRun.Outcome outcome) {
@@ -185,11 +157,5 @@ final class SpaceCommand implements Callable<Integer> {
         require(
                 List.of("auto", "always", "never").contains(progress),
                 "--progress must be auto, always or never, not '" + progress + "'");
-    }
-
-    private void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new ParameterException(spec.commandLine(), otherwise);
-        }
     }
 }

@@ -2,69 +2,92 @@ package io.stele.perf.cli;
 
 import io.stele.perf.load.Scenario;
 import io.stele.perf.report.Figures;
+import io.stele.perf.report.SuiteReport;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.TextTable;
 import io.stele.perf.versus.BenchCluster;
 import io.stele.perf.versus.ComparisonRunner;
 import io.stele.perf.versus.Side;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-/** {@code stele-bench versus}: starts Stele and etcd and measures them in alternating rounds. */
+/**
+ * {@code stele-bench versus}: every comparison of servers. This class runs the standard loads in alternating rounds; the
+ * other workloads are its subcommands.
+ *
+ * <p>etcd 3.4 copies its read buffer for every read, at the length to which the largest write batch grew it. For its
+ * best gets, restart it after the key space is loaded and run {@code --only get-256}.
+ */
 @Command(
         name = "versus",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
+        aliases = "suite",
         description = {
-            "Starts Stele and etcd on this machine and compares gets, puts and memory in alternating rounds.",
-            "protocols: one node each; Stele's native protocol, Stele over gRPC, and etcd.",
-            "security: three members each; secured Stele, plaintext Stele, and secured etcd. Secured means mutual TLS",
-            "for clients and peers, and a password user with a prefix permission.",
-            "Takes about four minutes by default. Exits with 1 if a request failed."
+            "Compares servers in alternating rounds: those at --endpoints, or one of these sets, which it starts.",
+            "  protocols   one node each: Stele's native protocol, Stele over gRPC, and etcd",
+            "  cluster     three members each of Stele and etcd",
+            "  security    three members each: Stele in plaintext, and both with mutual TLS and a password user",
+            "  release     one node each of this build and of --release",
+            "Exits with 1 if a request to a server that it started failed."
         })
-final class VersusCommand implements Callable<Integer> {
+final class VersusCommand extends ConsoleCommand {
+    private static final List<String> SETS = List.of("protocols", "cluster", "security", "release");
     private static final int CLUSTER_MEMBERS = 3;
-    private static final Duration RECONNECT_WARM_UP = Duration.ofSeconds(1);
 
-    private record Contender(String name, String protocol, BenchCluster cluster) {}
+    private record Load(String name, Scenario scenario, int clients) {}
 
-    @Parameters(paramLabel = "protocols|security", description = "The comparison to run.")
-    private String comparison;
+    /** {@code cluster} is null for a server that was running already. */
+    private record Contender(String name, String protocol, List<String> endpoints, BenchCluster cluster) {}
+
+    @Parameters(arity = "0..1", paramLabel = "SET", description = "The servers to start.")
+    private String set;
+
+    @Option(
+            names = "--endpoints",
+            split = ",",
+            paramLabel = "TARGET=HOST:PORT",
+            description = "Such as stele=127.0.0.1:2379,etcd=127.0.0.1:3379; a target may have several.")
+    private List<String> endpoints = List.of();
 
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "The etcd executable. Default: etcd on the PATH")
     private String etcd = "etcd";
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            description = "Measurements per load and server. Default: ${DEFAULT-VALUE}")
-    private int rounds = 3;
+    @Option(names = "--no-etcd", description = "Start only the Stele servers of the set.")
+    private boolean isWithoutEtcd;
+
+    @Option(names = "--release", paramLabel = "PROGRAM", description = "The stele executable of an earlier release.")
+    private String release;
 
     @Option(
-            names = "--duration",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Length of each measurement. Default: 4s")
-    private Duration duration = Duration.ofSeconds(4);
+            names = "--only",
+            split = ",",
+            paramLabel = "NAME",
+            description =
+                    "Of put-1, put-256, get-256, txn-256, list-50k. Default: all; get-256,put-256 with a SET other than cluster")
+    private List<String> only = List.of();
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Runs per load and server. Default: ${DEFAULT-VALUE}")
+    private int rounds = 3;
+
+    @Option(names = "--duration", paramLabel = "TIME", description = "Length of a run. Default: 10s; 4s with a SET")
+    private Duration duration;
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Unmeasured load before the first round of each load and server. Default: 18s")
-    private Duration warmUp = Duration.ofSeconds(18);
+            description =
+                    "Unmeasured load before a run. Default: until JIT compilation settles. With a SET, before the first round only: 18s")
+    private Duration warmUp;
 
     @Option(names = "--clients", paramLabel = "N", description = "Concurrent requests. Default: ${DEFAULT-VALUE}")
     private int clients = 256;
@@ -72,86 +95,172 @@ final class VersusCommand implements Callable<Integer> {
     @Option(names = "--key-space", paramLabel = "N", description = "Number of distinct keys. Default: ${DEFAULT-VALUE}")
     private long keySpace = 100_000;
 
-    @Option(
-            names = "--report",
-            paramLabel = "DIR",
-            description = "Write index.html and each run's report to this directory.")
+    @Option(names = "--connections", paramLabel = "N", description = "Connections of the clients. Default: up to 8")
+    private int connections;
+
+    @Option(names = "--io-threads", paramLabel = "N", description = "Network threads of the client. Default: 1")
+    private int ioThreads = 1;
+
+    @Option(names = "--disk-dir", paramLabel = "DIR", description = "Compare put-1 with a write and fdatasync there.")
+    private Path diskDir;
+
+    @Option(names = "--report", paramLabel = "DIR", description = "Write index.html and each run's report there.")
     private Path report;
 
-    @Spec
-    private CommandSpec spec;
+    @Option(names = "--progress", paramLabel = "auto|always|never", description = "Show a progress line. Default: auto")
+    private String progress = "auto";
 
-    private final Console console;
-    private final Map<String, BenchCluster> clusters = new LinkedHashMap<>();
+    @Mixin
+    private AccessOptions access;
 
-    VersusCommand(Console console) {
-        this.console = console;
-    }
+    private final List<Contender> contenders = new ArrayList<>();
+    private SuiteReport results;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!List.of("protocols", "security").contains(comparison)) {
-            throw new ParameterException(
-                    spec.commandLine(), "expected protocols or security, not '" + comparison + "'");
+        require(set != null || !endpoints.isEmpty(), "Missing required option: '--endpoints', or one of " + SETS);
+        require(set == null || SETS.contains(set), "expected one of " + SETS + " or a command, not '" + set + "'");
+        require(set == null || endpoints.isEmpty(), "--endpoints cannot be combined with " + set);
+        require("release".equals(set) == (release != null), "the set release and --release need each other");
+        require(rounds > 0, "--rounds must be 1 or more, not " + rounds);
+        require(clients > 0, "--clients must be positive");
+        List<Load> loads = loads();
+        for (Load load : loads) { // reports invalid options before the first run
+            options(load, new Contender("stele", "stele", List.of("127.0.0.1:1"), null), 0);
         }
-        if (rounds < 1 || clients < 1 || keySpace < 1 || duration.isZero()) {
-            throw new ParameterException(
-                    spec.commandLine(), "--rounds, --clients, --key-space and --duration must be positive");
+        if (set != null) {
+            return ComparisonRunner.run(spec.name(), out(), runner -> measureStarted(runner, loads));
         }
-        return ComparisonRunner.run(spec.name(), console.out(), this::measure);
+        Map<String, List<String>> targets = new LinkedHashMap<>();
+        for (String endpoint : endpoints) {
+            int equals = endpoint.indexOf('=');
+            require(equals > 0, "--endpoints needs TARGET=HOST:PORT, not '" + endpoint + "'");
+            targets.computeIfAbsent(endpoint.substring(0, equals), name -> new ArrayList<>())
+                    .add(endpoint.substring(equals + 1));
+        }
+        targets.forEach((name, members) -> contenders.add(new Contender(name, name, members, null)));
+        results = new SuiteReport(List.copyOf(targets.keySet()));
+        ComparisonRunner.alternate(rounds, loads, (load, round) -> {
+            for (Contender contender : contenders) {
+                measure(load, contender, round);
+            }
+        });
+        finish();
+        return 0;
     }
 
-    private List<Contender> contenders(ComparisonRunner runner) throws IOException, InterruptedException {
-        Side stele = Side.stele(Side.thisBuild(), List.of());
-        if (comparison.equals("security")) {
-            Contender peer = start(runner, "etcd-secured", Side.etcd(etcd), CLUSTER_MEMBERS, true);
-            return List.of(
-                    start(runner, "stele-secured", stele, CLUSTER_MEMBERS, true),
-                    start(runner, "stele-plaintext", stele, CLUSTER_MEMBERS, false),
-                    peer);
+    private List<Load> loads() {
+        Load gets = new Load("get-" + clients, Scenario.RANGE, clients);
+        Load puts = new Load("put-" + clients, Scenario.PUT, clients);
+        List<Load> all = Stream.of(
+                        new Load("put-1", Scenario.PUT, 1),
+                        puts,
+                        gets,
+                        new Load("txn-" + clients, Scenario.TXN, clients),
+                        new Load("list-50k", Scenario.LIST, 1))
+                .distinct()
+                .toList();
+        List<String> names = all.stream().map(Load::name).toList();
+        only.forEach(name ->
+                require(names.contains(name), "--only accepts " + String.join(", ", names) + ", not '" + name + "'"));
+        if (isGetsAndPuts()) {
+            return List.of(gets, puts); // gets first, while all servers hold the same data
         }
-        Contender peer = start(runner, "etcd", Side.etcd(etcd), 1, false);
-        Contender own = start(runner, "stele", stele, 1, false);
-        return List.of(own, new Contender("stele-grpc", "etcd", own.cluster), peer);
+        return all.stream()
+                .filter(load -> only.isEmpty() || only.contains(load.name))
+                .toList();
+    }
+
+    private boolean isGetsAndPuts() {
+        return only.isEmpty() && set != null && !set.equals("cluster");
+    }
+
+    private void measureStarted(ComparisonRunner runner, List<Load> loads) throws IOException, InterruptedException {
+        Side stele = Side.stele(Side.thisBuild(), List.of());
+        boolean isSecure = set.equals("security");
+        int members = isSecure || set.equals("cluster") ? CLUSTER_MEMBERS : 1;
+        Contender own = start(runner, isSecure ? "stele-secured" : "stele", stele, members, isSecure);
+        if (isSecure) {
+            start(runner, "stele-plaintext", stele, members, false);
+        } else if (set.equals("protocols")) {
+            contenders.add(new Contender("stele-grpc", "etcd", own.endpoints, own.cluster));
+        }
+        if (release != null) {
+            start(runner, "release", Side.stele(release, List.of()), members, false);
+        } else if (!isWithoutEtcd) {
+            start(runner, isSecure ? "etcd-secured" : "etcd", Side.etcd(etcd), members, isSecure);
+        }
+        results = new SuiteReport(contenders.stream().map(Contender::name).toList());
+        for (Load load : loads) {
+            ComparisonRunner.alternate(
+                    rounds,
+                    contenders,
+                    (contender, round) -> runner.board()
+                            .addFailures(
+                                    contender.cluster.side(),
+                                    measure(load, contender, round).errors()));
+        }
+        finish();
+        List<List<String>> memory = contenders.stream()
+                .map(each -> List.of(each.name, Figures.bytes(each.cluster.memoryBytes())))
+                .toList();
+        out().print("\n" + TextTable.format(List.of("largest member", "peak anonymous memory"), memory));
     }
 
     private Contender start(ComparisonRunner runner, String name, Side side, int members, boolean isSecure)
             throws IOException, InterruptedException {
         BenchCluster cluster = runner.start(name, side, members, isSecure);
-        clusters.put(name, cluster);
-        return new Contender(name, side.name(), cluster);
+        Contender contender = new Contender(name, side.name(), cluster.endpoints(), cluster);
+        contenders.add(contender);
+        return contender;
     }
 
-    /** Gets come first, while all servers hold the same data. */
-    private void measure(ComparisonRunner runner) throws IOException, InterruptedException {
-        List<Contender> contenders = contenders(runner);
-        LoadComparison loads = new LoadComparison(
-                console, contenders.stream().map(Contender::name).toList());
-        for (Scenario scenario : List.of(Scenario.RANGE, Scenario.PUT)) {
-            String load = scenario.lanes().get(0) + "-" + clients;
-            ComparisonRunner.alternate(rounds, contenders, (contender, round) -> {
-                Summary summary =
-                        loads.measure(round, load, contender.name, scenario, options(scenario, contender, round));
-                runner.board().addFailures(contender.cluster.side(), summary.errors());
-            });
+    private Summary measure(Load load, Contender contender, int round) throws IOException, InterruptedException {
+        Summary summary = new RunProcedure(console(), load.scenario, options(load, contender, round)).run();
+        results.add(load.name, contender.name, summary);
+        print("round " + round + "  " + load.name + "  " + contender.name + "  " + Figures.count(summary.throughput())
+                + "/s  p50 " + Figures.time(summary.latency().p50()) + "  p99 "
+                + Figures.time(summary.latency().p99())
+                + (summary.disk() == null
+                        ? ""
+                        : "  fdatasync p50 " + Figures.time(summary.disk().p50()))
+                + (summary.errorCount() == 0 ? "" : "  errors " + Figures.count(summary.errorCount())) + "  (reports "
+                + summary.server() + ")");
+        return summary;
+    }
+
+    private void finish() throws IOException {
+        print("\n" + results.text().stripTrailing());
+        if (report != null) {
+            print("report  "
+                    + Files.writeString(Files.createDirectories(report).resolve("index.html"), results.html()));
         }
-        loads.finish(report);
-        List<List<String>> memory = new ArrayList<>();
-        clusters.forEach((name, cluster) -> memory.add(List.of(name, Figures.bytes(cluster.memoryBytes()))));
-        console.out().print("\n" + TextTable.format(List.of("largest member", "peak anonymous memory"), memory));
     }
 
-    private LoadOptions options(Scenario scenario, Contender contender, int round) {
+    private LoadOptions options(Load load, Contender contender, int round) {
         LoadOptions options = new LoadOptions();
         options.target = contender.protocol;
-        options.endpoints = contender.cluster.endpoints();
-        options.access = contender.cluster.access();
-        options.clients = clients;
-        options.keySpace = keySpace;
-        options.duration = duration;
-        options.warmUp = round == 1 ? warmUp : RECONNECT_WARM_UP;
-        options.report = report == null ? null : report.resolve(scenario.label() + "-" + contender.name + "-" + round);
-        options.conclude(scenario);
+        options.endpoints = contender.endpoints;
+        options.clients = load.clients;
+        options.keySpace = load.scenario == Scenario.LIST ? 50_000 : keySpace;
+        options.valueSize = load.scenario == Scenario.LIST ? 3 * 1024 : options.valueSize;
+        options.duration = duration == null ? Duration.ofSeconds(set == null ? 10 : 4) : duration;
+        options.warmUp = warmUp;
+        if (set != null && (round > 1 || warmUp == null)) {
+            options.warmUp = Duration.ofSeconds(round > 1 ? 1 : 18);
+        }
+        options.connections = Math.min(connections, load.clients);
+        options.ioThreads = ioThreads;
+        options.progress = progress;
+        options.diskDir = load.name.equals("put-1") ? diskDir : null;
+        String name = isGetsAndPuts() ? load.scenario.label() : load.name;
+        options.report = report == null ? null : report.resolve(name + "-" + contender.name + "-" + round);
+        try {
+            options.access = contender.cluster == null ? access.toAccess() : contender.cluster.access();
+            options.conclude(load.scenario);
+        } catch (IllegalArgumentException e) {
+            require(false, e.getMessage());
+        }
         return options;
     }
 }

@@ -1,9 +1,9 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.LeaderKills;
-import io.stele.perf.load.ServerMemory;
 import io.stele.perf.load.Session;
 import io.stele.perf.load.Target;
+import io.stele.perf.option.LengthConverter;
+import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import io.stele.perf.watch.Putter;
@@ -12,34 +12,25 @@ import io.stele.perf.watch.WatchResult;
 import io.stele.perf.watch.WatchRun;
 import io.stele.perf.watch.WatchedServers;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench watch}: event latency, and a check that no event is lost. */
 @Command(
         name = "watch",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Measures watch lag and checks that every watcher receives each event once and in order.",
             "Lag is the time from sending a put to receiving its event. No other client may write during the run.",
             "Exits with 1 if an event was lost, repeated or out of order."
         })
-final class WatchCommand implements Callable<Integer> {
-    @Mixin
-    private ServersOptions servers;
+final class WatchCommand extends CheckCommand {
 
     @Option(
             names = "--watchers",
@@ -62,11 +53,7 @@ final class WatchCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "N", description = "Puts per second. Default: ${DEFAULT-VALUE}")
     private long rate = 1000;
 
-    @Option(
-            names = "--duration",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Length of the run. Default: 10s")
+    @Option(names = "--duration", paramLabel = "TIME", description = "Length of the run. Default: 10s")
     private Duration duration = Duration.ofSeconds(10);
 
     @Option(names = "--keys", paramLabel = "N", description = "Number of distinct keys. Default: ${DEFAULT-VALUE}")
@@ -91,57 +78,34 @@ final class WatchCommand implements Callable<Integer> {
             description = "Connections that stop reading. Default: none")
     private int stallConnections;
 
-    @Option(
-            names = "--stall",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Length of each stall. Default: 20s")
+    @Option(names = "--stall", paramLabel = "TIME", description = "Length of each stall. Default: 20s")
     private Duration stall = Duration.ofSeconds(20);
 
-    @Option(
-            names = "--stall-every",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Interval between stalls. Default: 60s")
+    @Option(names = "--stall-every", paramLabel = "TIME", description = "Interval between stalls. Default: 60s")
     private Duration stallEvery = Duration.ofSeconds(60);
 
     @Option(
             names = "--kill-every",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "With --members: how often the leader is killed. Default: never")
     private Duration killEvery = Duration.ZERO;
-
-    @Option(names = "--report", paramLabel = "DIR", description = "Write findings.json, index.html and percentiles.")
-    private Path report;
 
     @Mixin
     private AccessOptions access;
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    WatchCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (connections < 1 || rate < 1 || keys < 1 || watchers + keyWatchers < 1 || valueSize < 24) {
-            throw new ParameterException(
-                    spec.commandLine(), "counts and rates must be positive, and --value-size at least 24");
-        }
-        if (stallConnections > 0 && stall.compareTo(stallEvery) >= 0) {
-            throw new ParameterException(spec.commandLine(), "--stall must be shorter than --stall-every");
-        }
-        if (!killEvery.isZero()) {
-            servers.requireMembersFor("--kill-every");
-        }
-        WatchResult result = servers.areOwn() ? runOnOwn(plan()) : runOnOthers(plan());
-        report(result);
-        return result.violations().isEmpty() ? 0 : 1;
+        require(
+                connections > 0 && rate > 0 && keys > 0 && watchers + keyWatchers > 0 && valueSize >= 24,
+                "counts and rates must be positive, and --value-size at least 24");
+        require(stallConnections == 0 || stall.compareTo(stallEvery) < 0, "--stall must be shorter than --stall-every");
+        require(killEvery.isZero() || members > 1, "--kill-every needs --members");
+        return passes((urls, own) -> report(
+                        own == null
+                                ? runOnOthers(plan())
+                                : WatchRun.run(plan(), target, access.toAccess(), own, own::put)))
+                ? 0
+                : 1;
     }
 
     private WatchPlan plan() {
@@ -162,76 +126,25 @@ final class WatchCommand implements Callable<Integer> {
 
     private WatchResult runOnOthers(WatchPlan plan) throws InterruptedException {
         List<ServerMemory> memories =
-                servers.endpoints.stream().map(each -> ServerMemory.of(0, each)).toList();
-        try (Target opened = console.targets().open(servers.target, servers.endpoints, access.toAccess(), 1, 1);
+                endpoints.stream().map(each -> ServerMemory.of(0, each)).toList();
+        try (Target opened = console().targets().open(target, endpoints, access.toAccess(), 1, 1);
                 Session session = opened.connect()) {
-            console.out().println(opened.describe());
+            print(opened.describe());
             Putter puts = (key, value, completion) -> session.put(key, value, 0, value.length, completion);
-            return WatchRun.run(
-                    plan, servers.target, access.toAccess(), new OtherServers(servers.endpoints, memories), puts);
+            return WatchRun.run(plan, target, access.toAccess(), WatchedServers.at(endpoints, memories), puts);
         } finally {
             memories.forEach(ServerMemory::close);
         }
     }
 
-    private WatchResult runOnOwn(WatchPlan plan) throws IOException, InterruptedException {
-        try (LeaderKills cluster = servers.start()) {
-            WatchResult result =
-                    WatchRun.run(plan, servers.target, access.toAccess(), new OwnServers(cluster), cluster::put);
-            if (result.kills() > 0) {
-                ServersOptions.printKills(console, cluster);
-            }
-            if (result.violations().isEmpty()) {
-                cluster.onPassed();
-            }
-            return result;
-        }
-    }
-
-    /** Running servers. Their memory is known if they are on this machine. */
-    private record OtherServers(List<String> endpoints, List<ServerMemory> memories) implements WatchedServers {
-        @Override
-        public void killLeader() {
-            throw new UnsupportedOperationException("cannot kill a server that this run did not start");
-        }
-
-        @Override
-        public long memoryBytes() {
-            long most = 0;
-            for (ServerMemory memory : memories) {
-                memory.reset();
-                most = Math.max(most, memory.anonymousMax());
-            }
-            return most;
-        }
-    }
-
-    /** Servers that this run started. */
-    private record OwnServers(LeaderKills cluster) implements WatchedServers {
-        @Override
-        public List<String> endpoints() {
-            return cluster.endpoints();
-        }
-
-        @Override
-        public void killLeader() throws InterruptedException {
-            cluster.killLeader();
-        }
-
-        @Override
-        public long memoryBytes() {
-            return cluster.memoryBytes();
-        }
-    }
-
-    private void report(WatchResult result) throws IOException {
+    private Findings report(WatchResult result) {
         Map<String, String> options = new LinkedHashMap<>();
         options.put("watchers of all keys", Figures.count(watchers));
         options.put("watchers of one key", Figures.count(keyWatchers));
         options.put("connections", String.valueOf(connections));
         options.put("puts", Figures.count(rate) + "/s");
-        options.put("members", String.valueOf(servers.members));
-        Findings findings = new Findings("watch " + servers.target, options);
+        options.put("members", String.valueOf(members));
+        Findings findings = new Findings("watch " + target, options);
         findings.figure(
                 "watchers",
                 Figures.count(watchers) + " of all keys, " + Figures.count(keyWatchers) + " of one, on " + connections
@@ -270,10 +183,7 @@ final class WatchCommand implements Callable<Integer> {
             findings.figure("verified", "every watcher's events are the log's, once and in order");
         }
         findings.violations(result.violations());
-        findings.print(console.out());
-        if (report != null) {
-            findings.write(report, Path.of(System.getProperty("stele.home", "")).toAbsolutePath());
-        }
+        return findings;
     }
 
     /** Prints the effect of stalled connections on other clients, beside its target. */

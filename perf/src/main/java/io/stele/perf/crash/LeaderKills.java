@@ -8,13 +8,14 @@ import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.ProcessPauses;
 import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.process.ServerProcess;
+import io.stele.perf.watch.WatchedServers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 
 /** A cluster of processes in a scratch directory, whose leader is killed on request. */
-public final class LeaderKills implements AutoCloseable {
+public final class LeaderKills implements WatchedServers, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int AFTER_KILL_MS = 1_500;
     private static final Bytes PROBE = Bytes.of("leader-kills");
@@ -40,6 +41,7 @@ public final class LeaderKills implements AutoCloseable {
                 .requestTimeout(TIMEOUT));
     }
 
+    @Override
     public List<String> endpoints() {
         return cluster.endpoints();
     }
@@ -56,6 +58,7 @@ public final class LeaderKills implements AutoCloseable {
     }
 
     /** Kills the leader, restarts it after the election, and returns when it serves. */
+    @Override
     public void killLeader() throws InterruptedException {
         int leader = Math.max(0, cluster.leader(client));
         gaps.begin();
@@ -82,6 +85,7 @@ public final class LeaderKills implements AutoCloseable {
     }
 
     /** The highest anonymous resident memory of any member. */
+    @Override
     public long memoryBytes() {
         long most = 0;
         for (int i = 0; i < cluster.count(); i++) {

@@ -4,6 +4,7 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Pacing;
 import io.stele.perf.process.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,12 +88,8 @@ public final class RejoinRun {
     }
 
     private CompletableFuture<Void> phase() {
-        return CompletableFuture.runAsync(() -> {
-            long endNs = System.nanoTime() + plan.phase().toNanos();
-            for (long nowNs = System.nanoTime(); nowNs < endNs; nowNs = System.nanoTime()) {
-                LockSupport.parkNanos(endNs - nowNs);
-            }
-        });
+        long endNs = System.nanoTime() + plan.phase().toNanos();
+        return CompletableFuture.runAsync(() -> Pacing.waitUntil(endNs));
     }
 
     private static long start(ProcessCluster cluster, int away, long beginNs) {

@@ -7,7 +7,7 @@ import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
-import io.stele.perf.load.ServerMemory;
+import io.stele.perf.platform.ServerMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -18,7 +18,7 @@ import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
-import io.stele.perf.load.ServerMemory;
+import io.stele.perf.platform.ServerMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,7 +15,7 @@ import org.HdrHistogram.Histogram;
  * client, no store that syncs every write can be faster.
  */
 public final class DiskProbe {
-    private static final int FILE_LENGTH = 16 << 20;
+    public static final int FILE_LENGTH = 16 << 20;
     private static final int FILL_LENGTH = 64 << 10;
     private static final int WARM_UP_COUNT = 100;
 
@@ -35,7 +35,7 @@ public final class DiskProbe {
     }
 
     /** Opens a file of synced zeros, so that later syncs write no metadata. */
-    static FileChannel filled(Path file, int length) throws IOException {
+    public static FileChannel filled(Path file, int length) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
         try {
             ByteBuffer zeros = ByteBuffer.allocateDirect(FILL_LENGTH);

@@ -102,7 +102,7 @@ final class PhaseRun {
             if (dueNs >= endNs) {
                 return;
             }
-            waitUntil(dueNs);
+            Pacing.waitUntil(dueNs);
             Slot slot = free.poll();
             while (slot == null && System.nanoTime() < lastCallNs && !enough) {
                 LockSupport.parkNanos(PARK_MIN_NS);
@@ -120,16 +120,6 @@ final class PhaseRun {
     private long dueBy(long endNs, long beginNs, double gapNs) {
         long due = endNs == Long.MAX_VALUE ? Long.MAX_VALUE : (long) Math.ceil((endNs - beginNs) / gapNs);
         return phase.total() == 0 ? due : Math.min(due, phase.total());
-    }
-
-    private static void waitUntil(long dueNs) {
-        for (long left = dueNs - System.nanoTime(); left > 0; left = dueNs - System.nanoTime()) {
-            if (left > PARK_MIN_NS) {
-                LockSupport.parkNanos(left - PARK_MIN_NS);
-            } else {
-                Thread.onSpinWait();
-            }
-        }
     }
 
     private void waitForEnd(long beginNs, long endNs, Thread starter) throws InterruptedException {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,8 +81,13 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts or restarts all members, and returns how long the slowest took to be ready. */
     public long startAll() throws IOException, InterruptedException {
+        return startAll(process -> {});
+    }
+
+    /** The same, and passes on each process as soon as it exists. */
+    public long startAll(Consumer<ServerProcess> onLaunch) throws IOException, InterruptedException {
         for (int i = 0; i < count(); i++) {
-            launch(i, program);
+            onLaunch.accept(launch(i, program));
         }
         long readyNs = 0;
         for (ServerProcess node : nodes) {

@@ -1,6 +1,7 @@
 package io.stele.perf.process;
 
 import io.stele.perf.load.BenchException;
+import io.stele.perf.platform.ProcFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -126,25 +127,15 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     public long readBytes() throws IOException {
-        return procField("io", "read_bytes:");
+        return ProcFiles.number(pid(), "io", "read_bytes:");
     }
 
     public long writtenBytes() throws IOException {
-        return procField("io", "write_bytes:") - procField("io", "cancelled_write_bytes:");
+        return ProcFiles.number(pid(), "io", "write_bytes:") - ProcFiles.number(pid(), "io", "cancelled_write_bytes:");
     }
 
     public long anonymousBytes() throws IOException {
-        return procField("status", "RssAnon:") * 1024;
-    }
-
-    private long procField(String file, String name) throws IOException {
-        Path path = Path.of("/proc", Long.toString(process.pid()), file);
-        for (String line : Files.readAllLines(path)) {
-            if (line.startsWith(name)) {
-                return Long.parseLong(line.replaceAll("[^0-9]", ""));
-            }
-        }
-        throw new IOException(path + " has no field " + name);
+        return ProcFiles.number(pid(), "status", "RssAnon:") * 1024;
     }
 
     /** Sends SIGSTOP or SIGCONT. */

@@ -67,21 +67,7 @@ public final class Comparison {
     }
 
     public String text() {
-        StringBuilder text = new StringBuilder();
-        text.append("A  ")
-                .append(a.title())
-                .append("  ")
-                .append(a.load())
-                .append("  ")
-                .append(a.startedAt())
-                .append('\n');
-        text.append("B  ")
-                .append(b.title())
-                .append("  ")
-                .append(b.load())
-                .append("  ")
-                .append(b.startedAt())
-                .append("\n\n");
+        StringBuilder text = new StringBuilder(describe("A", a) + "\n" + describe("B", b) + "\n\n");
         text.append(TextTable.format(heading(), rows));
         List<List<String>> differences = differences();
         if (!differences.isEmpty()) {
@@ -94,18 +80,19 @@ public final class Comparison {
         String title = a.title() + " : " + b.title();
         StringBuilder body = new StringBuilder();
         body.append(Html.heading(1, title));
-        body.append(Html.dim("A: " + a.title() + ", " + a.load() + "; " + a.startedAt()));
-        body.append(Html.dim("B: " + b.title() + ", " + b.load() + "; " + b.startedAt()));
+        body.append(Html.dim(describe("A", a))).append(Html.dim(describe("B", b)));
         body.append(Html.table(heading(), rows));
-        body.append(Curves.all(List.of(new Curves.Named("A " + a.title(), a), new Curves.Named("B " + b.title(), b))));
+        body.append(Curves.all(
+                2, List.of(new Curves.Named("A " + a.title(), a), new Curves.Named("B " + b.title(), b))));
         if (!differences().isEmpty()) {
             body.append(Html.heading(2, "Differences"));
             body.append(Html.table(List.of("", "A", "B"), differences()));
         }
-        body.append(Html.heading(2, "Machine of A"));
-        List<List<String>> machine = new ArrayList<>();
-        a.machine().forEach((name, value) -> machine.add(List.of(name, value)));
-        body.append(Html.table(null, machine));
+        body.append(Html.facts("Machine of A", a.machine()));
         return Html.page(title, body.toString());
+    }
+
+    private static String describe(String name, Summary run) {
+        return String.join("  ", name, run.title(), run.load(), run.startedAt());
     }
 }

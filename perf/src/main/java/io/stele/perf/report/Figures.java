@@ -1,6 +1,7 @@
 package io.stele.perf.report;
 
 import java.util.Locale;
+import java.util.stream.DoubleStream;
 
 /** Numbers as people read them. */
 public final class Figures {
@@ -21,9 +22,10 @@ public final class Figures {
         return time((double) ns);
     }
 
-    /** A round time without the zeros: {@code 20 ms}, for an axis. */
-    static String roundTime(double ns) {
-        return time(ns).replaceFirst("\\.0+ ", " ");
+    /** NaN if there are no numbers. */
+    public static double median(DoubleStream numbers) {
+        double[] sorted = numbers.sorted().toArray();
+        return sorted.length == 0 ? Double.NaN : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
     /** {@code 41,234}. */

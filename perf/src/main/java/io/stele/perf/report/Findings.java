@@ -48,6 +48,10 @@ public final class Findings {
         violations.addAll(all);
     }
 
+    public boolean isClean() {
+        return violations.isEmpty();
+    }
+
     /** A one-line summary of a distribution. */
     public static String times(Histogram histogram) {
         return "p50 " + Figures.time(histogram.getValueAtPercentile(50)) + "  p99 "
@@ -91,29 +95,14 @@ public final class Findings {
     private String html(Map<String, String> machine, Map<String, Latency> summaries, String writtenAt) {
         StringBuilder body = new StringBuilder();
         body.append(Html.heading(1, title)).append(Html.dim(writtenAt));
-        body.append(Html.table(null, rows(figures)));
+        body.append(Html.facts("Figures", figures));
         body.append(Html.heading(2, "Latency"));
         List<List<String>> rows = new ArrayList<>();
-        summaries.forEach((name, latency) -> rows.add(List.of(
-                name,
-                Figures.count(latency.count()),
-                Figures.time(latency.p50()),
-                Figures.time(latency.p90()),
-                Figures.time(latency.p99()),
-                Figures.time(latency.p999()),
-                Figures.time(latency.max()))));
-        body.append(Html.table(List.of("", "count", "p50", "p90", "p99", "p99.9", "max"), rows));
+        summaries.forEach((name, latency) -> rows.add(latency.row(name)));
+        body.append(Html.table(Latency.COLUMNS, rows));
         body.append(Html.heading(2, violations.isEmpty() ? "No violations" : "Violated"));
         violations.forEach(violation -> body.append(Html.dim(violation)));
-        body.append(Html.heading(2, "Options")).append(Html.table(null, rows(options)));
-        body.append(Html.heading(2, "Machine")).append(Html.table(null, rows(machine)));
+        body.append(Html.facts("Options", options)).append(Html.facts("Machine", machine));
         return Html.page(title, body.toString());
-    }
-
-    private static List<List<String>> rows(Map<String, String> words) {
-        return words.entrySet().stream()
-                .filter(word -> !word.getValue().isEmpty())
-                .map(word -> List.of(word.getKey(), word.getValue()))
-                .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.stele.perf.report;
 
 import java.util.List;
+import java.util.Map;
 
 /** The parts that pages are made of: one file, no network, readable in light and in dark. */
 final class Html {
@@ -19,13 +20,6 @@ final class Html {
             th { color: var(--dim); font-weight: 600; } th:first-child, td:first-child { text-align: left; }
             table.words td { text-align: left; white-space: normal; } table.words td:first-child { color: var(--dim); }
             tbody tr:nth-child(even) { background: var(--row); }
-            svg { width: 100%; height: auto; display: block; } svg text { fill: var(--dim); font-size: 12px; }
-            .grid { stroke: var(--rule); stroke-width: 1; }
-            polyline { fill: none; stroke-width: 2; stroke-linejoin: round; } .dashed { stroke-dasharray: 5 4; }
-            circle { opacity: 0; } circle:hover { opacity: 1; }
-            .key { display: inline-block; margin-right: 18px; } .key i { display: inline-block; width: 22px;
-              border-top: 3px solid; margin-right: 7px; vertical-align: middle; }
-            .key i.dashed { border-top-style: dashed; }
             """;
 
     private Html() {}
@@ -35,27 +29,6 @@ final class Html {
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")
                 .replace("\"", "&quot;");
-    }
-
-    /** The style sheet of pages and of charts in files of their own. */
-    static String style() {
-        StringBuilder colours = new StringBuilder();
-        for (int i = 0; i < 4; i++) {
-            colours.append("polyline.c")
-                    .append(i)
-                    .append(", i.c")
-                    .append(i)
-                    .append(" { stroke: var(--c")
-                    .append(i)
-                    .append("); border-color: var(--c")
-                    .append(i)
-                    .append("); } circle.f")
-                    .append(i)
-                    .append(" { fill: var(--c")
-                    .append(i)
-                    .append("); }\n");
-        }
-        return STYLE + colours;
     }
 
     static String page(String title, String body) {
@@ -68,11 +41,12 @@ final class Html {
                 <title>%s</title>
                 <style>
                 %s</style>
+                %s
                 </head>
                 <body>
                 %s</body>
                 </html>
-                """.formatted(escape(title), style(), body);
+                """.formatted(escape(title), STYLE, body.contains("<script>") ? Chart.library() : "", body);
     }
 
     static String heading(int level, String words) {
@@ -81,11 +55,6 @@ final class Html {
 
     static String dim(String words) {
         return "<p class=\"dim\">" + escape(words) + "</p>\n";
-    }
-
-    static String key(int colour, boolean dashed, String words) {
-        return "<span class=\"key\"><i class=\"c" + colour + (dashed ? " dashed" : "") + "\"></i>" + escape(words)
-                + "</span>\n";
     }
 
     /** The first row is the heading; {@code null} as heading gives a table of words. */
@@ -105,15 +74,18 @@ final class Html {
 
     private static void row(StringBuilder table, String tag, List<String> cells) {
         table.append("<tr>");
-        for (String cell : cells) {
-            table.append('<')
-                    .append(tag)
-                    .append('>')
-                    .append(escape(cell))
-                    .append("</")
-                    .append(tag)
-                    .append('>');
-        }
+        cells.forEach(cell -> table.append("<" + tag + ">" + escape(cell) + "</" + tag + ">"));
         table.append("</tr>\n");
+    }
+
+    /** A heading, and a table of the names whose values are not empty. */
+    static String facts(String title, Map<String, String> facts) {
+        return heading(2, title)
+                + table(
+                        null,
+                        facts.entrySet().stream()
+                                .filter(fact -> !fact.getValue().isEmpty())
+                                .map(fact -> List.of(fact.getKey(), fact.getValue()))
+                                .toList());
     }
 }

@@ -2,6 +2,8 @@ package io.stele.perf.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
@@ -15,6 +17,16 @@ public record Latency(long count, double mean, long p50, long p90, long p99, lon
 
     /** A percentile, from 0 to 100, and its latency. */
     public record Point(double percentile, long ns) {}
+
+    static final List<String> COLUMNS = List.of("", "count", "p50", "p90", "p99", "p99.9", "max");
+
+    /** The cells under {@link #COLUMNS}. */
+    List<String> row(String name) {
+        return Stream.concat(
+                        Stream.of(name, Figures.count(count)),
+                        LongStream.of(p50, p90, p99, p999, max).mapToObj(Figures::time))
+                .toList();
+    }
 
     public static Latency of(Histogram histogram) {
         if (histogram.getTotalCount() == 0) {

@@ -1,15 +1,19 @@
 package io.stele.perf.report;
 
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleUnaryOperator;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /** Latency against offered load, as a plot and a table, for up to four servers or protocols. */
 public final class LoadCurves {
     private static final String TITLE = "Latency against offered load";
+    private static final List<String> COLORS = List.of("#2f7bea", "#e0620c", "#16a37a", "#a855f7");
     private static final List<String> COLUMNS =
             List.of("server", "offered/s", "achieved/s", "p50", "p90", "p99", "p99.9", "max");
 
@@ -19,7 +23,13 @@ public final class LoadCurves {
      * @param latencies counted from when each request was due
      * @param isOverloaded whether the server did not keep up; the latencies then grow with the length of the run
      */
-    public record Step(long offered, double achieved, Histogram latencies, boolean isOverloaded) {}
+    public record Step(long offered, double achieved, Histogram latencies, boolean isOverloaded) {
+        private static final double KEPT_UP_SHARE = 0.95;
+
+        public static Step of(long offered, double achieved, Histogram latencies, long unsentCount) {
+            return new Step(offered, achieved, latencies, unsentCount > 0 || achieved < KEPT_UP_SHARE * offered);
+        }
+    }
 
     private final Map<String, List<Step>> curves = new LinkedHashMap<>();
 
@@ -36,53 +46,57 @@ public final class LoadCurves {
         StringBuilder body = new StringBuilder(Html.heading(1, TITLE));
         body.append(Html.dim(load + ". Latency counts from when a request was due. A curve ends at the last rate that"
                 + " the server kept up with."));
-        int colour = 0;
-        for (String name : curves.keySet()) {
-            body.append(Html.key(colour, false, name + " p99")).append(Html.key(colour++, true, name + " p50"));
-        }
-        return Html.page(TITLE, body + plot().svg(TITLE) + Html.table(COLUMNS, rows()));
+        return Html.page(TITLE, body + plot().html() + Html.table(COLUMNS, rows()));
     }
 
-    /** The plot alone, as an SVG file. Solid lines are p99, and dashed ones p50. */
+    /** The same curves as an image, for Markdown, which runs no script. Solid lines are p99, and dashed ones p50. */
     public String svg() {
-        return plot().svgFile(TITLE, List.copyOf(curves.keySet()));
+        List<Chart.Line> lines = plot().lines();
+        StringBuilder svg = new StringBuilder(
+                "<svg xmlns='http://www.w3.org/2000/svg' viewBox='-70 -35 790 365' font-family='sans-serif' font-size='12' fill='gray'>\n");
+        DoubleUnaryOperator x = axis(svg, lines.stream().flatMap(line -> line.xs().stream()), true);
+        DoubleUnaryOperator y = axis(svg, lines.stream().flatMap(line -> line.ys().stream()), false);
+        for (Chart.Line line : lines) {
+            String color = COLORS.get(line.color() % COLORS.size());
+            svg.append("<polyline fill='none' stroke-width='2' stroke='" + color
+                    + (line.dashed() ? "' stroke-dasharray='5 4" : "") + "' points='");
+            for (int i = 0; i < line.xs().size(); i++) {
+                svg.append(x.applyAsDouble(line.xs().get(i)) + ","
+                        + y.applyAsDouble(line.ys().get(i)) + " ");
+            }
+            svg.append("'/><text x='%d' y='%d' fill='%s'>%s</text>\n"
+                    .formatted(175 * line.color(), line.dashed() ? -8 : -22, color, Html.escape(line.name())));
+        }
+        return svg + "</svg>\n";
+    }
+
+    /** Draws the decades around the values, and returns where a value lies. */
+    private static DoubleUnaryOperator axis(StringBuilder svg, Stream<Double> values, boolean isRate) {
+        DoubleSummaryStatistics range = values.mapToDouble(Math::log10).summaryStatistics();
+        double low = range.getCount() == 0 ? 0 : Math.floor(range.getMin());
+        double span = Math.max(1, Math.ceil(range.getMax()) - low);
+        DoubleUnaryOperator place = value -> Math.rint(
+                isRate ? 680 * (Math.log10(value) - low) / span : 300 - 300 * (Math.log10(value) - low) / span);
+        String rule = isRate
+                ? "<path d='M%1$s 0v300' stroke='#8884'/><text x='%1$s' y='318' text-anchor='middle'>%2$s/s</text>\n"
+                : "<path d='M0 %1$sh680' stroke='#8884'/><text x='-8' y='%1$s' text-anchor='end'>%2$s</text>\n";
+        for (int decade = 0; decade <= span; decade++) {
+            double value = Math.pow(10, low + decade);
+            svg.append(rule.formatted(place.applyAsDouble(value), isRate ? Figures.count(value) : Figures.time(value)));
+        }
+        return place;
     }
 
     private Chart plot() {
-        List<Step> kept = curves.values().stream()
-                .flatMap(List::stream)
-                .filter(step -> !step.isOverloaded)
-                .toList();
-        Chart chart = new Chart(
-                Chart.logarithmic(
-                        "offered requests per second",
-                        kept.stream().mapToLong(Step::offered).min().orElse(1),
-                        kept.stream().mapToLong(Step::offered).max().orElse(1),
-                        rate -> Figures.count(Math.round(rate))),
-                Chart.logarithmic(
-                        "latency",
-                        kept.stream().mapToLong(at(50)).min().orElse(1),
-                        kept.stream().mapToLong(at(99)).max().orElse(1),
-                        Figures::roundTime));
-        int colour = 0;
+        Chart chart = new Chart("offered requests per second", Chart.Scale.RATE, Chart.Scale.LATENCY);
+        int color = 0;
         for (Map.Entry<String, List<Step>> curve : curves.entrySet()) {
-            chart.line(colour, true, points(curve.getKey(), curve.getValue(), 50));
-            chart.line(colour++, false, points(curve.getKey(), curve.getValue(), 99));
+            List<Step> kept =
+                    curve.getValue().stream().filter(step -> !step.isOverloaded).toList();
+            chart.line(curve.getKey() + " p99", color, false, kept, Step::offered, at(99)::applyAsLong);
+            chart.line(curve.getKey() + " p50", color++, true, kept, Step::offered, at(50)::applyAsLong);
         }
         return chart;
-    }
-
-    private static List<Chart.Point> points(String name, List<Step> steps, int percentile) {
-        List<Chart.Point> points = new ArrayList<>();
-        for (Step step : steps) {
-            if (!step.isOverloaded) {
-                long ns = at(percentile).applyAsLong(step);
-                String title =
-                        name + " at " + Figures.count(step.offered) + "/s: p" + percentile + " " + Figures.time(ns);
-                points.add(new Chart.Point(Chart.log(step.offered), Chart.log(ns), title));
-            }
-        }
-        return points;
     }
 
     private List<List<String>> rows() {

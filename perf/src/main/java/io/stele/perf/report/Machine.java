@@ -1,5 +1,6 @@
 package io.stele.perf.report;
 
+import io.stele.perf.platform.ProcFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Describes the machine on which figures were measured. */
 public final class Machine {
@@ -23,26 +23,15 @@ public final class Machine {
      */
     public static Map<String, String> describe(Path diskDirectory, Path home) {
         Map<String, String> machine = new LinkedHashMap<>();
-        machine.put("cpu", firstValue(Path.of("/proc/cpuinfo"), "model name"));
+        machine.put("cpu", ProcFiles.describe("cpuinfo", "model name"));
         machine.put("cores", String.valueOf(Runtime.getRuntime().availableProcessors()));
-        machine.put("memory", firstValue(Path.of("/proc/meminfo"), "MemTotal"));
+        machine.put("memory", ProcFiles.describe("meminfo", "MemTotal"));
         machine.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         machine.put("arch", System.getProperty("os.arch"));
         machine.put("disk", disk(diskDirectory));
         machine.put("jvm", System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"));
         machine.put("revision", revision(home));
         return machine;
-    }
-
-    private static String firstValue(Path file, String name) {
-        try (Stream<String> lines = Files.lines(file)) {
-            return lines.filter(line -> line.startsWith(name))
-                    .map(line -> line.substring(line.indexOf(':') + 1).strip())
-                    .findFirst()
-                    .orElse(UNKNOWN);
-        } catch (IOException e) {
-            return UNKNOWN;
-        }
     }
 
     private static String disk(Path directory) {

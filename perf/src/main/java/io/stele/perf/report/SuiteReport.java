@@ -21,10 +21,8 @@ public final class SuiteReport {
                 .add(summary);
     }
 
-    static double median(List<Summary> summaries, ToDoubleFunction<Summary> figure) {
-        double[] sorted = summaries.stream().mapToDouble(figure).sorted().toArray();
-        int middle = sorted.length / 2;
-        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+    private static double median(List<Summary> summaries, ToDoubleFunction<Summary> figure) {
+        return Figures.median(summaries.stream().mapToDouble(figure));
     }
 
     private List<String> heading() {
@@ -90,16 +88,9 @@ public final class SuiteReport {
             byTarget.forEach((target, summaries) -> middle.add(new Curves.Named(target, middleRun(summaries))));
             body.append(Html.heading(2, item));
             body.append(Html.dim(middle.get(0).summary().load() + "; each target's middle round by throughput"));
-            for (int i = 0; i < middle.size(); i++) {
-                body.append(Html.key(i, false, middle.get(i).name()));
-            }
-            body.append(Html.dim("Latency by percentile")).append(Curves.byPercentile(middle));
-            body.append(Html.dim("Operations per second over time")).append(Curves.throughput(middle));
+            body.append(Curves.all(3, middle));
         });
-        body.append(Html.heading(2, "Machine"));
-        List<List<String>> machine = new ArrayList<>();
-        any.machine().forEach((name, value) -> machine.add(List.of(name, value)));
-        body.append(Html.table(null, machine));
+        body.append(Html.facts("Machine", any.machine()));
         return Html.page(title, body.toString());
     }
 

@@ -5,7 +5,7 @@ import io.stele.client.SteleException;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
-import io.stele.perf.load.ServerMemory;
+import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.process.DirectoryTree;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ProcessCluster;
@@ -63,7 +63,7 @@ public final class BenchCluster implements AutoCloseable {
         awaitLeader();
         if (isSecure) {
             String password = UUID.randomUUID().toString();
-            side.admin().enableAuth(endpoints.get(0), access, password);
+            ClusterAdmin.enableAuth(endpoints.get(0), access, password);
             access = access.as(ClusterAdmin.USER, password);
         }
     }
@@ -94,6 +94,11 @@ public final class BenchCluster implements AutoCloseable {
         return processes.nodes();
     }
 
+    /** Blocking calls to the first member. */
+    GrpcCalls calls() {
+        return new GrpcCalls(processes.endpoint(0));
+    }
+
     Path dataDirectory(int member) {
         return processes.dataDirectory(member);
     }
@@ -105,15 +110,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Starts the members, again or for the first time, and returns how long the slowest took to be ready. */
     long launch() throws IOException, InterruptedException {
-        for (int i = 0; i < processes.count(); i++) {
-            ServerProcess process = processes.launch(i, Program.of(side.program()));
-            memories.add(ServerMemory.of(process.pid(), processes.endpoint(i)));
-        }
-        long readyNs = 0;
-        for (ServerProcess process : members()) {
-            readyNs = Math.max(readyNs, process.awaitReadyNs());
-        }
-        return readyNs;
+        return processes.startAll(process -> memories.add(ServerMemory.of(process.pid())));
     }
 
     /** Ends the members with SIGTERM. */

@@ -1,9 +1,10 @@
 package io.stele.perf.versus;
 
-import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.Scenario;
+import io.stele.perf.option.LengthConverter;
+import io.stele.perf.platform.DeviceWrites;
 import io.stele.perf.space.DirectoryLength;
 import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.Scoreboard.Unit;
@@ -12,65 +13,143 @@ import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Overwrites keys at a fixed rate while old revisions are compacted, as Kubernetes does, and measures what that costs
  * one member. The servers run one at a time.
  */
-public final class ChurnSuite {
+@Command(
+        name = "churn",
+        description = {
+            "Loads one member of Stele and of etcd in turn, overwrites its keys at a fixed rate and compacts.",
+            "Reports bytes written, directory size, memory, CPU, latency and the restart after kill -9.",
+            "Needs Linux. Bytes written are those of the whole device, so keep the machine quiet. Rows:",
+            "  uniform   every key is equally likely",
+            "  skewed    key n is chosen with a probability of about 1/n",
+            "  mixed     values of 100 B to 200 KB, each doubling equally likely",
+            "Takes about 15 minutes by default. Exits with 1 if a request failed."
+        })
+public final class ChurnSuite extends Suite<ChurnSuite.Row> {
+    /** How keys and value lengths are distributed. */
+    enum Row {
+        UNIFORM,
+        SKEWED,
+        MIXED
+    }
+
+    private static final int KEY_LENGTH = 32;
+    private static final int MIXED_LENGTH_MIN = 100;
+    private static final int MIXED_LENGTH_MAX = 200_000;
+
     private static final int CLIENTS = 64;
     private static final int CHECKED_GETS = 2_000;
     private static final Pattern WRITTEN = Pattern.compile("stele_disk_written_bytes_total\\{cause=\"(\\w+)\"} (\\d+)");
 
-    private final ChurnPlan plan;
-    private final List<Side> sides;
-    private final ComparisonRunner runner;
-    private final Scoreboard board;
     private long seed;
 
-    public ChurnSuite(ChurnPlan plan, List<Side> sides, ComparisonRunner runner) {
-        this.plan = plan;
-        this.sides = sides;
-        this.runner = runner;
-        board = runner.board();
+    @Option(names = "--keys", paramLabel = "N", description = "Keys to load. Default: ${DEFAULT-VALUE}")
+    private long keyCount = 100_000;
+
+    @Option(
+            names = "--value-size",
+            paramLabel = "BYTES",
+            converter = LengthConverter.class,
+            description = "Size of each value, except in the mixed row. Default: ${DEFAULT-VALUE}")
+    private int valueSize = 10_000;
+
+    @Option(
+            names = "--value-size-max",
+            paramLabel = "BYTES",
+            converter = LengthConverter.class,
+            description = "Values then have any size from --value-size to this.")
+    private Integer valueSizeMax;
+
+    @Option(
+            names = "--history",
+            paramLabel = "N",
+            description = "Revisions that each compaction keeps. Default: ${DEFAULT-VALUE}")
+    private long history = 20_000;
+
+    @Option(names = "--rate", paramLabel = "N", description = "Overwrites per second. Default: ${DEFAULT-VALUE}")
+    private long rate = 1_000;
+
+    @Option(names = "--interval", paramLabel = "TIME", description = "Time between compactions. Default: 20s")
+    private Duration interval = Duration.ofSeconds(20);
+
+    @Option(
+            names = "--warm-up-cycles",
+            paramLabel = "N",
+            description = "Unmeasured intervals. Default: ${DEFAULT-VALUE}")
+    private int warmUpCycles = 2;
+
+    @Option(names = "--cycles", paramLabel = "N", description = "Measured intervals. Default: ${DEFAULT-VALUE}")
+    private int cycles = 4;
+
+    @Option(names = "--native", description = "Drive Stele over its native protocol. Default: gRPC for both")
+    private boolean isNative;
+
+    public ChurnSuite() {
+        super(Row.class);
     }
 
-    public void run() throws IOException, InterruptedException {
-        for (ChurnPlan.Row row : plan.rows()) {
+    @Override
+    void check() {
+        valueSizeMax = valueSizeMax == null ? valueSize : valueSizeMax;
+        require(
+                keyCount > 0 && rate > 0 && cycles > 0 && valueSize > 0 && interval.toMillis() > 0,
+                "--keys, --rate, --cycles, --value-size and --interval must be positive");
+        require(history >= 0 && warmUpCycles >= 0, "--history and --warm-up-cycles must not be negative");
+        require(
+                valueSize <= valueSizeMax && valueSizeMax <= VALUE_SIZE_MAX,
+                "--value-size must be at most --value-size-max, and both at most " + VALUE_SIZE_MAX);
+    }
+
+    @Override
+    void run() throws IOException, InterruptedException {
+        for (Row row : rows) {
             for (Side side : sides) {
                 seed = 0;
                 runner.withCluster(side, 1, cluster -> {
                     String label = row.name().toLowerCase(Locale.ROOT) + ": ";
-                    churn(cluster, plan.keysOf(row), label);
-                    restart(cluster, plan.keysOf(row), label);
+                    churn(cluster, keysOf(row), label);
+                    restart(cluster, keysOf(row), label);
                 });
             }
         }
     }
 
+    private KeySpace keysOf(Row row) {
+        boolean isMixed = row == Row.MIXED;
+        KeySpace keys = KeySpace.hashed("bench/", KEY_LENGTH, keyCount, isMixed ? MIXED_LENGTH_MAX : valueSizeMax, 1)
+                .withValuesFrom(isMixed ? MIXED_LENGTH_MIN : valueSize);
+        return row == Row.SKEWED ? keys.skewed() : keys;
+    }
+
     private void churn(BenchCluster cluster, KeySpace keys, String label) throws IOException, InterruptedException {
         Side side = cluster.side();
-        try (ClusterLoad load = new ClusterLoad(cluster, plan.isNative(), board);
-                GrpcCalls calls = new GrpcCalls(cluster.memberEndpoints().get(0))) {
+        try (ClusterLoad load = new ClusterLoad(cluster, isNative, board);
+                GrpcCalls calls = cluster.calls()) {
             load.connect(keys);
             Measured loaded = load.run(Phase.load(keys, CLIENTS, ++seed));
             board.add(side, label + "load", Unit.RATE, loaded.result().throughput(), loaded.cpuNsPerRequest());
-            if (plan.history() > 0) {
-                load.run(ClusterLoad.counted(Scenario.PUT, keys, CLIENTS, plan.history(), ++seed));
+            if (history > 0) {
+                load.run(ClusterLoad.counted(Scenario.PUT, keys, CLIENTS, history, ++seed));
             }
-            runCycles(load, calls, keys, plan.warmUpCycles());
+            runCycles(load, calls, keys, warmUpCycles);
 
             DeviceWrites device = new DeviceWrites(cluster.dataDirectory(0));
             double writtenBefore = device.bytes();
             Map<String, Long> causesBefore = writtenByCause(cluster);
-            Totals totals = runCycles(load, calls, keys, plan.cycles());
+            Totals totals = runCycles(load, calls, keys, cycles);
             Map<String, Long> causes = writtenByCause(cluster);
             double written = device.bytes() - writtenBefore;
 
@@ -93,32 +172,29 @@ public final class ChurnSuite {
     /** Each cycle ends with a compaction. Its first quarter therefore runs beside the previous one's work. */
     private Totals runCycles(ClusterLoad load, GrpcCalls calls, KeySpace keys, int count) throws InterruptedException {
         Totals totals = new Totals();
-        long quarterNs = plan.interval().toNanos() / 4;
+        long quarterNs = interval.toNanos() / 4;
         for (int cycle = 0; cycle < count; cycle++) {
             totals.add(load.run(overwrites(keys, quarterNs)), totals.early);
             totals.add(load.run(overwrites(keys, 3 * quarterNs)), totals.late);
-            calls.compactKeeping(plan.history());
+            calls.compactKeeping(history);
         }
         return totals;
     }
 
     private Phase overwrites(KeySpace keys, long durationNs) {
-        return new Phase(Scenario.PUT, keys, CLIENTS, 0, durationNs, plan.rate(), false, false, 0, 0, ++seed);
+        return new Phase(Scenario.PUT, keys, CLIENTS, 0, durationNs, rate, false, false, 0, 0, ++seed);
     }
 
     private void restart(BenchCluster cluster, KeySpace keys, String label) throws IOException, InterruptedException {
         cluster.close();
         long beginNs = System.nanoTime();
         cluster.launch();
-        try (GrpcCalls calls = new GrpcCalls(cluster.memberEndpoints().get(0));
-                ClusterLoad load = new ClusterLoad(cluster, plan.isNative(), board)) {
+        try (GrpcCalls calls = cluster.calls();
+                ClusterLoad load = new ClusterLoad(cluster, isNative, board)) {
             long count = calls.count(keys);
             board.add(
                     cluster.side(), label + "restart after kill -9", Unit.TIME, (double) (System.nanoTime() - beginNs));
-            if (count != keys.keyCount()) {
-                throw new BenchException(
-                        cluster.side().name() + " has " + count + " of " + keys.keyCount() + " keys after kill -9");
-            }
+            requireAllKeys(cluster, keys, count);
             load.run(ClusterLoad.counted(Scenario.RANGE, keys, CLIENTS, CHECKED_GETS, ++seed));
         }
     }

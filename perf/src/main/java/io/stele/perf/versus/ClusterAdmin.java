@@ -2,12 +2,11 @@ package io.stele.perf.versus;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.stele.client.AuthClient;
 import io.stele.client.BlockingClient;
 import io.stele.client.Bytes;
-import io.stele.client.Permission;
 import io.stele.client.SteleClient;
 import io.stele.client.VersionResult;
+import io.stele.gateway.authpb.Permission;
 import io.stele.gateway.etcdserverpb.AuthEnableRequest;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
@@ -21,7 +20,7 @@ import io.stele.perf.load.BenchException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Prepares a new cluster for the benchmark, in the store's own protocol. */
+/** Prepares a new cluster for the benchmark. */
 public enum ClusterAdmin {
     STELE {
         @Override
@@ -37,26 +36,6 @@ public enum ClusterAdmin {
                 }
             }
             return members; // the client finds the leader
-        }
-
-        @Override
-        void enableAuth(String endpoint, Access access, String password) {
-            try (SteleClient client = SteleClient.connect(access.context(List.of(endpoint)))) {
-                AuthClient auth = client.auth();
-                for (String name : List.of("root", USER)) {
-                    auth.addUser(name, password).join();
-                    auth.addRole(name).join();
-                    auth.grantRole(name, name).join();
-                }
-                auth.grantPermission(
-                                USER,
-                                new Permission(
-                                        Permission.Type.READWRITE,
-                                        PREFIX.toArray(),
-                                        PREFIX.prefixEnd().toArray()))
-                        .join();
-                auth.enable().join();
-            }
         }
     },
     ETCD {
@@ -77,35 +56,6 @@ public enum ClusterAdmin {
             }
             throw new BenchException("no leader");
         }
-
-        @Override
-        @SuppressWarnings("CheckReturnValue") // failures are thrown
-        void enableAuth(String endpoint, Access access, String password) {
-            ManagedChannel channel = access.channel(endpoint).build();
-            try {
-                var auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-                for (String name : List.of("root", USER)) {
-                    auth.userAdd(AuthUserAddRequest.newBuilder()
-                            .setName(name)
-                            .setPassword(password)
-                            .build());
-                    auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
-                    auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
-                            .setUser(name)
-                            .setRole(name)
-                            .build());
-                }
-                var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(USER);
-                grant.getPermBuilder()
-                        .setPermType(io.stele.gateway.authpb.Permission.Type.READWRITE)
-                        .setKey(ByteString.copyFrom(PREFIX.toArray()))
-                        .setRangeEnd(ByteString.copyFrom(PREFIX.prefixEnd().toArray()));
-                auth.roleGrantPermission(grant.build());
-                auth.authEnable(AuthEnableRequest.getDefaultInstance());
-            } finally {
-                channel.shutdownNow();
-            }
-        }
     };
 
     static final String USER = "bench";
@@ -115,5 +65,32 @@ public enum ClusterAdmin {
     /** Returns the endpoints through which load reaches the leader, or throws if the cluster is not ready. */
     abstract List<String> loadEndpoints(List<String> members, Access access);
 
-    abstract void enableAuth(String endpoint, Access access, String password);
+    /** Both servers take this over gRPC. */
+    @SuppressWarnings("CheckReturnValue") // failures are thrown
+    static void enableAuth(String endpoint, Access access, String password) {
+        ManagedChannel channel = access.channel(endpoint).build();
+        try {
+            var auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            for (String name : List.of("root", USER)) {
+                auth.userAdd(AuthUserAddRequest.newBuilder()
+                        .setName(name)
+                        .setPassword(password)
+                        .build());
+                auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+                auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                        .setUser(name)
+                        .setRole(name)
+                        .build());
+            }
+            var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(USER);
+            grant.getPermBuilder()
+                    .setPermType(Permission.Type.READWRITE)
+                    .setKey(ByteString.copyFrom(PREFIX.toArray()))
+                    .setRangeEnd(ByteString.copyFrom(PREFIX.prefixEnd().toArray()));
+            auth.roleGrantPermission(grant.build());
+            auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
 }

@@ -65,6 +65,10 @@ public final class ComparisonRunner {
         }
     }
 
+    Path directory() {
+        return directory;
+    }
+
     public Scoreboard board() {
         return board;
     }

@@ -1,24 +1,51 @@
 package io.stele.perf.versus;
 
-import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.Scenario;
+import io.stele.perf.option.LengthConverter;
+import io.stele.perf.platform.PageCache;
 import io.stele.perf.process.ServerProcess;
 import io.stele.perf.space.DirectoryLength;
 import io.stele.perf.versus.ClusterLoad.Measured;
-import io.stele.perf.versus.LargePlan.Row;
 import io.stele.perf.versus.Scoreboard.Unit;
 import java.io.IOException;
-import java.util.List;
+import java.time.Duration;
 import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Loads a large store and measures its disk traffic, size, memory, restarts and behaviour with a cold page cache. The
  * servers alternate, and only one runs at a time, so that they do not share the page cache. Sizes and disk traffic are
  * those of the first member.
  */
-public final class LargeSuite {
+@Command(
+        name = "large",
+        description = {
+            "Loads Stele and etcd in turn with keys of 32 bytes in random order, 256 at a time, and compares them.",
+            "Needs Linux, GNU dd, and three times the data per member in the temporary directory. Rows:",
+            "  load        always measured: rate, bytes written, data directory and memory",
+            "  restart     kill -9 at the end of the load, then a clean restart",
+            "  warm-gets   random gets, after a warm-up of the same length",
+            "  cold-gets   200 gets, one at a time, after a restart without the store's files in the page cache",
+            "  cold-puts   random puts after such a restart; with several members also the elections",
+            "  delete      memory before and after deleting 90 %% of the keys and compacting",
+            "Takes about an hour by default. Exits with 1 if a request failed."
+        })
+public final class LargeSuite extends Suite<LargeSuite.Row> {
+    /** The parts of the suite, in the order in which they run. */
+    enum Row {
+        LOAD,
+        RESTART,
+        WARM_GETS,
+        COLD_GETS,
+        COLD_PUTS,
+        DELETE
+    }
+
+    private static final int MEMBERS_MAX = 7;
+
     private static final String PREFIX = "bench/";
     private static final int KEY_LENGTH = 32;
     private static final int CLIENTS = 256;
@@ -26,53 +53,78 @@ public final class LargeSuite {
     /** Of the 256 key ranges that the first two hexadecimal digits form, these are deleted: 90 %. */
     private static final int DELETED_RANGES = 230;
 
-    private final LargePlan plan;
-    private final List<Side> sides;
-    private final ComparisonRunner runner;
-    private final Scoreboard board;
-    private final KeySpace keys;
+    private KeySpace keys;
 
-    public LargeSuite(LargePlan plan, List<Side> sides, ComparisonRunner runner) {
-        this.plan = plan;
-        this.sides = sides;
-        this.runner = runner;
-        board = runner.board();
-        keys = KeySpace.hashed(PREFIX, KEY_LENGTH, plan.keyCount(), plan.valueLength(), 1);
+    @Option(names = "--keys", paramLabel = "N", description = "Keys to load. Default: ${DEFAULT-VALUE}")
+    private long keyCount = 10_000_000;
+
+    @Option(
+            names = "--value-size",
+            paramLabel = "BYTES",
+            converter = LengthConverter.class,
+            description = "Size of each value. Default: ${DEFAULT-VALUE}")
+    private int valueSize = 512;
+
+    @Option(names = "--members", paramLabel = "N", description = "Members of each cluster. Default: ${DEFAULT-VALUE}")
+    private int members = 1;
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Loads per server. Default: ${DEFAULT-VALUE}")
+    private int rounds = 1;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            description = "Length of warm-gets and cold-puts, and of the wait after the deletes. Default: 10s")
+    private Duration duration = Duration.ofSeconds(10);
+
+    @Option(names = "--native", description = "Drive Stele over its native protocol. Default: gRPC for both")
+    private boolean isNative;
+
+    public LargeSuite() {
+        super(Row.class);
     }
 
-    public void run() throws IOException, InterruptedException {
-        ComparisonRunner.alternate(
-                plan.rounds(), sides, (side, round) -> runner.withCluster(side, plan.members(), this::measure));
+    @Override
+    void check() {
+        require(rounds > 0 && keyCount > 0 && !duration.isZero(), "--rounds, --keys and --duration must be positive");
+        require(members > 0 && members <= MEMBERS_MAX, "--members must be between 1 and " + MEMBERS_MAX);
+        require(valueSize <= VALUE_SIZE_MAX, "--value-size must be at most " + VALUE_SIZE_MAX);
+        keys = KeySpace.hashed(PREFIX, KEY_LENGTH, keyCount, valueSize, 1);
+    }
+
+    @Override
+    void run() throws IOException, InterruptedException {
+        ComparisonRunner.alternate(rounds, sides, (side, round) -> runner.withCluster(side, members, this::measure));
     }
 
     private void measure(BenchCluster cluster) throws IOException, InterruptedException {
         load(cluster);
-        if (plan.rows().contains(Row.RESTART)) {
+        if (rows.contains(Row.RESTART)) {
             restart(cluster);
         }
-        if (plan.rows().contains(Row.WARM_GETS)) {
+        if (rows.contains(Row.WARM_GETS)) {
             warmGets(cluster);
         }
-        if (plan.rows().contains(Row.COLD_GETS)) {
+        if (rows.contains(Row.COLD_GETS)) {
             coldGets(cluster);
         }
-        if (plan.rows().contains(Row.COLD_PUTS)) {
+        if (rows.contains(Row.COLD_PUTS)) {
             coldPuts(cluster);
         }
-        if (plan.rows().contains(Row.DELETE)) {
+        if (rows.contains(Row.DELETE)) {
             delete(cluster);
         }
     }
 
     private void load(BenchCluster cluster) throws IOException, InterruptedException {
         Side side = cluster.side();
-        double storedBytes = (double) plan.keyCount() * (KEY_LENGTH + plan.valueLength());
+        double storedBytes = (double) keyCount * (KEY_LENGTH + valueSize);
         try (ClusterLoad load = connect(cluster)) {
             Measured puts = load.run(Phase.load(keys, CLIENTS, 1));
             long writtenBytes = cluster.members().get(0).writtenBytes();
             long directoryBytes = DirectoryLength.of(cluster.dataDirectory(0)).bytes();
             long memoryBytes = cluster.memoryBytes();
-            if (plan.rows().contains(Row.RESTART)) {
+            if (rows.contains(Row.RESTART)) {
                 cluster.close(); // before the server can finish its background work
             }
             addLoad(side, "load", puts);
@@ -84,12 +136,8 @@ public final class LargeSuite {
 
     private void restart(BenchCluster cluster) throws IOException, InterruptedException {
         double afterKillNs = launchAndRead(cluster);
-        try (GrpcCalls calls = calls(cluster)) {
-            long count = calls.count(keys);
-            if (count != keys.keyCount()) {
-                throw new BenchException(
-                        cluster.side().name() + " has " + count + " of " + keys.keyCount() + " keys after kill -9");
-            }
+        try (GrpcCalls calls = cluster.calls()) {
+            requireAllKeys(cluster, keys, calls.count(keys));
         }
         cluster.stop();
         double cleanNs = launchAndRead(cluster);
@@ -102,7 +150,7 @@ public final class LargeSuite {
     private double launchAndRead(BenchCluster cluster) throws IOException, InterruptedException {
         long beginNs = System.nanoTime();
         cluster.launch();
-        try (GrpcCalls calls = calls(cluster)) {
+        try (GrpcCalls calls = cluster.calls()) {
             calls.get(PREFIX);
         }
         return (double) (System.nanoTime() - beginNs);
@@ -110,7 +158,7 @@ public final class LargeSuite {
 
     private void warmGets(BenchCluster cluster) throws InterruptedException {
         try (ClusterLoad load = connect(cluster)) {
-            Phase gets = ClusterLoad.timed(Scenario.RANGE, keys, CLIENTS, plan.duration(), 2);
+            Phase gets = ClusterLoad.timed(Scenario.RANGE, keys, CLIENTS, duration, 2);
             load.run(gets.lasting(gets.durationNs()));
             addLoad(cluster.side(), "warm gets", load.run(gets));
         }
@@ -122,7 +170,7 @@ public final class LargeSuite {
             long before = readBytes(cluster);
             Measured gets = load.run(ClusterLoad.counted(Scenario.RANGE, keys, 1, COLD_GET_COUNT, 4));
             double bytesPerGet = (double) (readBytes(cluster) - before) / COLD_GET_COUNT;
-            board.add(cluster.side(), "disk read by a cold start", Unit.BYTES, (double) before / plan.members());
+            board.add(cluster.side(), "disk read by a cold start", Unit.BYTES, (double) before / members);
             board.add(cluster.side(), "disk read per cold get", Unit.BYTES, bytesPerGet);
             board.add(cluster.side(), "cold gets, p50", Unit.TIME, gets.percentileNs(50), gets.cpuNsPerRequest());
         }
@@ -139,11 +187,11 @@ public final class LargeSuite {
     private void coldPuts(BenchCluster cluster) throws IOException, InterruptedException {
         restartCold(cluster);
         try (ClusterLoad load = connect(cluster);
-                GrpcCalls calls = calls(cluster)) {
+                GrpcCalls calls = cluster.calls()) {
             long term = calls.term();
-            Measured puts = load.run(ClusterLoad.timed(Scenario.PUT, keys, CLIENTS, plan.duration(), 5));
+            Measured puts = load.run(ClusterLoad.timed(Scenario.PUT, keys, CLIENTS, duration, 5));
             addLoad(cluster.side(), "cold puts", puts);
-            if (plan.members() > 1) {
+            if (members > 1) {
                 board.add(cluster.side(), "cold puts, elections", Unit.NUMBER, (double) (calls.term() - term));
             }
         }
@@ -151,7 +199,7 @@ public final class LargeSuite {
 
     private void restartCold(BenchCluster cluster) throws IOException, InterruptedException {
         cluster.stop();
-        for (int i = 0; i < plan.members(); i++) {
+        for (int i = 0; i < members; i++) {
             PageCache.evict(cluster.dataDirectory(i));
         }
         board.add(cluster.side(), "cold restart, to the first read", Unit.TIME, launchAndRead(cluster));
@@ -160,13 +208,13 @@ public final class LargeSuite {
     private void delete(BenchCluster cluster) throws IOException, InterruptedException {
         ServerProcess member = cluster.members().get(0);
         board.add(cluster.side(), "anonymous memory before the deletes", Unit.BYTES, (double) member.anonymousBytes());
-        try (GrpcCalls calls = calls(cluster)) {
+        try (GrpcCalls calls = cluster.calls()) {
             for (int range = 0; range < DELETED_RANGES; range++) {
                 calls.delete(rangeStart(range), rangeStart(range + 1));
             }
             calls.compact();
         }
-        Thread.sleep(plan.duration().toMillis());
+        Thread.sleep(duration.toMillis());
         board.add(cluster.side(), "anonymous memory after deleting 90 %", Unit.BYTES, (double) member.anonymousBytes());
     }
 
@@ -181,7 +229,7 @@ public final class LargeSuite {
     }
 
     private ClusterLoad connect(BenchCluster cluster) {
-        ClusterLoad load = new ClusterLoad(cluster, plan.isNative(), board);
+        ClusterLoad load = new ClusterLoad(cluster, isNative, board);
         try {
             load.connect(keys);
             return load;
@@ -189,9 +237,5 @@ public final class LargeSuite {
             load.close();
             throw e;
         }
-    }
-
-    private static GrpcCalls calls(BenchCluster cluster) {
-        return new GrpcCalls(cluster.memberEndpoints().get(0));
     }
 }

@@ -7,78 +7,133 @@ import io.stele.perf.load.Scenario;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.LoadCurves;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Offers puts at rising rates, in an open loop, to one server after the other, until each is overloaded. */
-public final class LatencySuite {
-    private static final int WARM_UP_CLIENTS = 256;
+@Command(
+        name = "latency",
+        description = {
+            "Starts Stele and etcd on this machine, one after the other, and plots put latency against offered load.",
+            "The loop is open: latency counts from when a put was due. A server's curve ends when it is overloaded.",
+            "The floor is a server that only appends to a file, syncs it and replies, on the same host.",
+            "Rows: grpc and native, the protocols used for Stele. Exits with 1 if a request failed."
+        })
+public final class LatencySuite extends Suite<LatencySuite.Row> {
+
     private static final int IN_FLIGHT_MAX = 4096;
     private static final int KEY_LENGTH = 32;
-    private static final double KEPT_UP_SHARE = 0.95;
 
     /** The protocols. etcd has only gRPC. */
-    public enum Row {
+    enum Row {
         GRPC,
         NATIVE
     }
 
-    /**
-     * What is offered.
-     *
-     * @param rates puts per second, ascending
-     * @param duration of each rate
-     */
-    public record Plan(
-            Set<Row> rows,
-            int members,
-            List<Long> rates,
-            Duration duration,
-            Duration warmUp,
-            long keyCount,
-            int valueLength) {}
+    private final LoadCurves curves = new LoadCurves();
 
-    private final Plan plan;
-    private final LoadCurves curves;
-    private final KeySpace keys;
+    @Option(names = "--members", paramLabel = "N", description = "Members of each cluster. Default: ${DEFAULT-VALUE}")
+    private int members = 3;
 
-    public LatencySuite(Plan plan, LoadCurves curves) {
-        this.plan = plan;
-        this.curves = curves;
-        keys = new KeySpace("bench/", KEY_LENGTH, plan.keyCount, plan.valueLength, 1);
+    @Option(
+            names = "--rates",
+            split = ",",
+            paramLabel = "N",
+            description = "Puts per second. Default: 500 to 200000 in steps of 1, 2, 5")
+    private List<Long> rates = List.of(500L, 1_000L, 2_000L, 5_000L, 10_000L, 20_000L, 50_000L, 100_000L, 200_000L);
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            description = "Length of the measurement at each rate. Default: 10s")
+    private Duration duration = Duration.ofSeconds(10);
+
+    @Option(names = "--warm-up", paramLabel = "TIME", description = "Unmeasured load at each rate. Default: 5s")
+    private Duration warmUp = Duration.ofSeconds(5);
+
+    @Option(names = "--keys", paramLabel = "N", description = "Size of the key space. Default: ${DEFAULT-VALUE}")
+    private long keyCount = 100_000;
+
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "Length of a value. Default: ${DEFAULT-VALUE}")
+    private int valueLength = 256;
+
+    @Option(
+            names = "--report",
+            paramLabel = "DIR",
+            description = "Write the plot to index.html and latency.svg in this directory. Default: ${DEFAULT-VALUE}")
+    private Path report = Path.of("latency-report");
+
+    public LatencySuite() {
+        super(Row.class);
     }
 
-    public void run(List<Side> sides, ComparisonRunner runner) throws IOException, InterruptedException {
-        Scoreboard board = runner.board();
+    @Override
+    void check() {
+        require(
+                members > 0
+                        && keyCount > 0
+                        && !duration.isZero()
+                        && rates.stream().allMatch(rate -> rate > 0),
+                "--members, --keys, --duration and --rates must be positive");
+        require(valueLength >= 0, "--value-size must not be negative");
+    }
+
+    @Override
+    void run() throws IOException, InterruptedException {
+        Path page = Files.createDirectories(report).resolve("index.html");
         for (Side side : sides) {
-            for (Row row : side.admin() == ClusterAdmin.STELE ? plan.rows : Set.of(Row.GRPC)) {
-                runner.withCluster(side, plan.members, cluster -> {
-                    try (ClusterLoad load = new ClusterLoad(cluster, row == Row.NATIVE, board)) {
-                        measure(row == Row.NATIVE ? "native" : "gRPC", load, board);
-                    }
-                });
+            for (Row row : side.admin() == ClusterAdmin.STELE ? rows : Set.of(Row.GRPC)) {
+                runner.withCluster(side, members, cluster -> measure(cluster, row));
             }
         }
+        measureCurve("floor", rate -> HostFloor.measure(runner.directory(), rate, duration, KEY_LENGTH + valueLength));
+        String cluster = members == 1 ? "one member" : members + " members";
+        Files.writeString(page, curves.html("Puts of " + valueLength + " bytes to " + cluster));
+        Files.writeString(report.resolve("latency.svg"), curves.svg());
+        print("\n" + curves.text() + "\nplot: " + page);
     }
 
-    private void measure(String protocol, ClusterLoad load, Scoreboard board) throws InterruptedException {
-        load.connect(keys);
-        if (!plan.warmUp.isZero()) {
-            load.run(ClusterLoad.timed(Scenario.PUT, keys, WARM_UP_CLIENTS, plan.warmUp, 1));
+    private void measure(BenchCluster cluster, Row row) throws IOException, InterruptedException {
+        String protocol = row == Row.NATIVE ? "native" : "gRPC";
+        KeySpace keys = new KeySpace("bench/", KEY_LENGTH, keyCount, valueLength, 1);
+        try (ClusterLoad load = new ClusterLoad(cluster, row == Row.NATIVE, board)) {
+            load.connect(keys);
+            measureCurve(load.side().name() + " " + protocol, rate -> {
+                Phase puts = new Phase(
+                        Scenario.PUT, keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, 0, rate);
+                if (!warmUp.isZero()) {
+                    load.run(puts.lasting(warmUp.toNanos()));
+                }
+                ClusterLoad.Measured measured = load.run(puts);
+                String label = Figures.count(rate) + " " + protocol + " puts/s, p99";
+                board.add(
+                        load.side(),
+                        label,
+                        Scoreboard.Unit.TIME,
+                        measured.percentileNs(99),
+                        measured.cpuNsPerRequest());
+                PhaseResult result = measured.result();
+                return LoadCurves.Step.of(rate, result.throughput(), result.all(), result.unsentCount());
+            });
         }
-        for (long rate : plan.rates) {
-            long durationNs = plan.duration.toNanos();
-            ClusterLoad.Measured measured = load.run(
-                    new Phase(Scenario.PUT, keys, IN_FLIGHT_MAX, 0, durationNs, rate, false, false, 0, 0, rate));
-            PhaseResult result = measured.result();
-            boolean isOverloaded = result.unsentCount() > 0 || result.throughput() < KEPT_UP_SHARE * rate;
-            curves.add(
-                    load.side().name() + " " + protocol,
-                    new LoadCurves.Step(rate, result.throughput(), result.all(), isOverloaded));
-            String label = Figures.count(rate) + " " + protocol + " puts/s, p99";
-            board.add(load.side(), label, Scoreboard.Unit.TIME, measured.percentileNs(99), measured.cpuNsPerRequest());
-            if (isOverloaded) {
+    }
+
+    @FunctionalInterface
+    private interface Offer {
+        LoadCurves.Step at(long rate) throws IOException, InterruptedException;
+    }
+
+    private void measureCurve(String name, Offer offer) throws IOException, InterruptedException {
+        for (long rate : new TreeSet<>(rates)) {
+            LoadCurves.Step step = offer.at(rate);
+            curves.add(name, step);
+            if (step.isOverloaded()) {
                 return;
             }
         }

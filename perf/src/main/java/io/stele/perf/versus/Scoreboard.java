@@ -97,11 +97,7 @@ public final class Scoreboard {
     }
 
     private static double median(List<Figure> figures, ClusterAdmin server, ToDoubleFunction<Figure> field) {
-        double[] sorted = figures.stream()
-                .filter(figure -> figure.server == server)
-                .mapToDouble(field)
-                .sorted()
-                .toArray();
-        return sorted.length == 0 ? Double.NaN : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return Figures.median(
+                figures.stream().filter(figure -> figure.server == server).mapToDouble(field));
     }
 }

@@ -1,10 +1,10 @@
 package io.stele.perf.watch;
 
 import io.stele.perf.load.Completion;
+import io.stele.perf.load.Pacing;
 import java.util.BitSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -50,11 +50,7 @@ final class PutLoad {
         long count = (long) (rate * (durationNs / 1e9));
         for (long i = 0; i < count; i++) {
             long dueNs = beginNs + i * TimeUnit.SECONDS.toNanos(1) / rate;
-            long waitNs = dueNs - System.nanoTime();
-            while (waitNs > 0) {
-                LockSupport.parkNanos(waitNs);
-                waitNs = dueNs - System.nanoTime();
-            }
+            Pacing.waitUntil(dueNs);
             put(dueNs);
         }
         drain();

@@ -1,5 +1,6 @@
 package io.stele.perf.watch;
 
+import io.stele.perf.platform.ServerMemory;
 import java.util.List;
 
 /** The servers of a run. */
@@ -12,8 +13,8 @@ public interface WatchedServers {
     /** The highest memory of any server; 0 if it is unknown. */
     long memoryBytes();
 
-    /** Servers that the run did not start. */
-    static WatchedServers at(List<String> endpoints) {
+    /** Servers that the run did not start. Their memory is known if they are on this machine. */
+    static WatchedServers at(List<String> endpoints, List<ServerMemory> memories) {
         return new WatchedServers() {
             @Override
             public List<String> endpoints() {
@@ -27,7 +28,11 @@ public interface WatchedServers {
 
             @Override
             public long memoryBytes() {
-                return 0;
+                memories.forEach(ServerMemory::reset);
+                return memories.stream()
+                        .mapToLong(ServerMemory::anonymousMax)
+                        .max()
+                        .orElse(0);
             }
         };
     }

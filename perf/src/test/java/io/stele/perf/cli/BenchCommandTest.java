@@ -58,7 +58,11 @@ class BenchCommandTest {
                 "mixed --read-ratio=1.5        | --read-ratio must be between 0 and 1, not 1.5",
                 "put --cert=c | --cert and --key must be given together",
                 "put --user=u | --user needs NAME:PASSWORD",
-                "versus security --rounds=0 | must be positive",
+                "versus security --rounds=0 | --rounds must be 1 or more, not 0",
+                "versus release | need each other",
+                "versus churn --rate=0 | must be positive",
+                "versus --rounds=1 large | options belong after the workload",
+                "latency --duration=soon | 'soon' is not a duration",
                 "everyday --only=puts          | --only accepts first-request, first-puts",
                 "everyday --window=0           | must be positive",
                 "large --servers=redis         | --servers accepts stele, etcd, not 'redis'",
@@ -128,8 +132,15 @@ class BenchCommandTest {
 
         assertEquals(0, run("--compare", a.toString(), b.toString(), "--report=" + page));
         assertTrue(out.toString().contains("They differ in"), out.toString());
-        assertTrue(Files.readString(page.resolve("index.html")).contains("<svg"));
+        assertTrue(Files.readString(page.resolve("index.html")).contains("plot({"));
         assertEquals("", err.toString());
+    }
+
+    @Test
+    void shouldShowHelpForTheWorkloadsUnderBothNames() {
+        for (String workload : List.of("everyday", "latency", "large", "churn")) {
+            assertEquals(0, run("versus", workload, "--help") + run(workload, "--help"), err.toString());
+        }
     }
 
     @Test

@@ -23,10 +23,10 @@ class LoadCurvesTest {
 
         String html = curves.html("puts");
 
-        assertEquals(4, html.split("<polyline", -1).length - 1);
-        assertTrue(html.contains("stele at 10,000/s: p99 " + Figures.time(400_000L)), html);
-        assertTrue(html.contains("&lt;etcd&gt; at 1,000/s") && !html.contains("<etcd>"));
-        assertFalse(html.contains("&lt;etcd&gt; at 10,000/s"));
+        assertEquals(4, html.split("\"xs\"", -1).length - 1);
+        assertTrue(html.contains("\"xs\":[1000.0,10000.0],\"ys\":[200000.0,4000"));
+        assertTrue(html.contains("\\u003cetcd> p99\",\"color\":1,\"dashed\":false,\"xs\":[1000.0],"));
+        assertFalse(html.contains("<etcd>"));
         assertTrue(curves.text().contains("<etcd> (overloaded)"));
     }
 
@@ -38,8 +38,8 @@ class LoadCurvesTest {
                 .newDocumentBuilder()
                 .parse(new InputSource(new StringReader(curves.svg())));
 
-        assertEquals(3, image.getElementsByTagName("polyline").getLength());
-        assertEquals("<etcd>", image.getElementsByTagName("text").item(0).getTextContent());
+        assertEquals(2, image.getElementsByTagName("polyline").getLength());
+        assertTrue(image.getDocumentElement().getTextContent().contains("<etcd> p99"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Phase;
@@ -12,18 +13,17 @@ import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
 import io.stele.perf.load.Scenario;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import javax.xml.parsers.DocumentBuilderFactory;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.xml.sax.InputSource;
 
 class ReportTest {
     private static final long MS = 1_000_000;
@@ -110,35 +110,39 @@ class ReportTest {
     @Test
     void shouldDrawAPageThatNeedsNothingElse() throws Exception {
         String html = RunPage.html(summary("stele 1", MS, 2, Map.of("a <reason>", 3L)));
-        assertFalse(html.contains("http"), "the page must not reach for the network");
+        assertFalse(html.matches("(?s).*(href=|url\\(|fetch\\().*"), "the page must not reach for the network");
         assertFalse(html.contains("src="), "the page must be one file");
         assertTrue(html.contains("prefers-color-scheme: dark"));
         assertTrue(html.contains("&lt;fast &amp; loud&gt;") && html.contains("a &lt;reason&gt;"));
-        assertEquals(3, svgs(html));
+        assertEquals(3, charts(html));
     }
 
-    /** Every drawing is well-formed, and its places are numbers. */
-    private static int svgs(String html) throws Exception {
+    /** Every chart has a curve, and its places are numbers. */
+    private static int charts(String html) throws Exception {
+        Matcher chart = Pattern.compile("<script>plot\\((.*)\\)</script>").matcher(html);
         int count = 0;
-        for (int at = html.indexOf("<svg"); at >= 0; at = html.indexOf("<svg", at + 1)) {
-            String svg = html.substring(at, html.indexOf("</svg>", at) + 6);
-            DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(svg)));
-            assertFalse(svg.contains("NaN") || svg.contains("Infinity"), svg);
-            assertTrue(svg.contains("<polyline"), "a curve is drawn");
-            count++;
+        for (; chart.find(); count++) {
+            assertTrue(html.contains("var uPlot="), "the page carries the library");
+            assertFalse(chart.group(1).contains("NaN") || chart.group(1).contains("Infinity"), chart.group(1));
+            assertTrue(
+                    new ObjectMapper()
+                            .readTree(chart.group(1))
+                            .at("/lines/0/ys/0")
+                            .isNumber(),
+                    chart.group(1));
         }
         return count;
     }
 
     @Test
-    void shouldDrawARunWithoutASingleSuccess() {
+    void shouldDrawARunWithoutASingleSuccess() throws Exception {
         PhaseResult nothing = new PhaseResult(
                 0, 0, Map.of("put", new Histogram(3)), new Histogram(3), List.of(), Map.of("refused", 9L), 0, 0, 0, 5);
         Summary summary =
                 Summary.of(new Summary.Subject(Scenario.PUT, "stele 1", "", Map.of()), Map.of(), nothing, null);
         String html = RunPage.html(summary);
         assertTrue(html.contains("refused") && html.contains("fell behind"));
-        assertFalse(html.contains("NaN"));
+        assertEquals(0, charts(html));
     }
 
     @Test
@@ -151,7 +155,7 @@ class ReportTest {
         assertEquals("throughput 500/s 50/s 10.0 ×", row(text, "throughput"));
         assertEquals("p50 500 ms 2.00 s 0.25 ×", row(text, "p50"));
         assertEquals("errors 0 3", row(text, "errors"));
-        assertEquals(3, svgs(comparison.html()));
+        assertEquals(3, charts(comparison.html()));
     }
 
     @Test
@@ -175,7 +179,7 @@ class ReportTest {
     }
 
     @Test
-    void shouldTakeMediansOverRoundsInASuite() {
+    void shouldTakeMediansOverRoundsInASuite() throws Exception {
         SuiteReport suite = new SuiteReport(List.of("stele", "etcd"));
         for (int scale : new int[] {3, 1, 2}) {
             suite.add("put-1", "stele", summary("stele 1", scale * MS, scale, Map.of()));
@@ -185,6 +189,6 @@ class ReportTest {
         assertTrue(text.contains("put-1"), text);
         assertEquals("put-1 stele 500/s 1.00 s 1.98 s 2.00 s 0", row(text, "put-1 stele"));
         assertEquals("put-1 etcd 50/s 10.0 s 19.8 s 20.0 s 10.0 × 0.10 × 0.10 × 0", row(text, "put-1 etcd"));
-        assertTrue(suite.html().contains("<svg"));
+        assertEquals(3, charts(suite.html()));
     }
 }

@@ -33,7 +33,7 @@ class WatchRunTest {
                         plan,
                         "stele",
                         Access.PLAINTEXT,
-                        WatchedServers.at(endpoints),
+                        WatchedServers.at(endpoints, List.of()),
                         (key, value, done) -> session.put(key, value, 0, value.length, done));
                 assertEquals(List.of(), result.violations());
                 assertEquals(402, result.puts());

@@ -10,7 +10,6 @@ import io.stele.perf.lease.LeaseRun;
 import io.stele.perf.watch.WatchPlan;
 import io.stele.perf.watch.WatchResult;
 import io.stele.perf.watch.WatchRun;
-import io.stele.perf.watch.WatchedServers;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,29 +22,12 @@ class LeaderKillsTest {
     private static final List<String> FLAGS =
             List.of("--checkpoint-bytes=1048576", "--wal-segment-bytes=" + 4 * 1024 * 1024);
 
-    private record Servers(LeaderKills cluster) implements WatchedServers {
-        @Override
-        public List<String> endpoints() {
-            return cluster.endpoints();
-        }
-
-        @Override
-        public void killLeader() throws InterruptedException {
-            cluster.killLeader();
-        }
-
-        @Override
-        public long memoryBytes() {
-            return cluster.memoryBytes();
-        }
-    }
-
     @Test
     void shouldKeepWatchesAndLeasesCorrectThroughLeaderKills() throws Exception {
         try (LeaderKills cluster = new LeaderKills(3, FLAGS)) {
             assertTrue(cluster.memoryBytes() > 0);
             WatchPlan plan = new WatchPlan(20, 20, 4, 200, 5, 20, 64, 0, 1, 2, 3, 2);
-            WatchResult watched = WatchRun.run(plan, "stele", new Servers(cluster), cluster::put);
+            WatchResult watched = WatchRun.run(plan, "stele", cluster, cluster::put);
             assertEquals(List.of(), watched.violations());
             assertEquals(0, watched.failedPuts());
             assertTrue(watched.kills() > 0);

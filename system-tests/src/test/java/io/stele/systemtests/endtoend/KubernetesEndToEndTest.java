@@ -11,7 +11,7 @@ import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.KubernetesRun.Phase;
 import io.stele.perf.kubernetes.ObjectPlan;
 import io.stele.perf.load.Access;
-import io.stele.perf.load.ServerMemory;
+import io.stele.perf.platform.ServerMemory;
 import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
 import java.net.URI;

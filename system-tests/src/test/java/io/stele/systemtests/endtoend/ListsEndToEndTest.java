@@ -8,7 +8,7 @@ import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
 import io.stele.perf.load.Access;
-import io.stele.perf.load.ServerMemory;
+import io.stele.perf.platform.ServerMemory;
 import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
 import java.net.URI;

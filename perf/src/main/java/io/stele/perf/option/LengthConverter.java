@@ -1,4 +1,4 @@
-package io.stele.perf.cli;
+package io.stele.perf.option;
 
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code 256}, {@code 3kB}, {@code 3KiB}, {@code 1MiB}: bytes. */
-final class LengthConverter implements ITypeConverter<Integer> {
+public final class LengthConverter implements ITypeConverter<Integer> {
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})(b|kb|kib|mb|mib)?");
 
     @Override

@@ -1,4 +1,4 @@
-package io.stele.perf.load;
+package io.stele.perf.platform;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -17,7 +17,7 @@ public final class ServerMemory implements AutoCloseable {
     private static final String LISTENS = "0A";
 
     private final int port;
-    private Path status;
+    private long pid;
     private final Thread sampler = new Thread(this::sample, "server-memory");
     private volatile boolean isClosed;
     private volatile long residentMax;
@@ -25,7 +25,7 @@ public final class ServerMemory implements AutoCloseable {
 
     private ServerMemory(long pid, int port) {
         this.port = port;
-        status = pid > 0 ? status(pid) : null;
+        this.pid = pid;
         sampler.setDaemon(true);
         sampler.start();
     }
@@ -35,8 +35,8 @@ public final class ServerMemory implements AutoCloseable {
         return new ServerMemory(pid, Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
     }
 
-    private static Path status(long pid) {
-        return PROC.resolve(String.valueOf(pid)).resolve("status");
+    public static ServerMemory of(long pid) {
+        return new ServerMemory(pid, 0);
     }
 
     /** The greatest resident memory since the last {@link #reset}, with the file pages that are mapped. */
@@ -67,28 +67,16 @@ public final class ServerMemory implements AutoCloseable {
     }
 
     private synchronized void look() {
-        if (status == null) {
-            long pid = pid(port);
-            if (pid == 0) {
-                return; // it may be starting
-            }
-            status = status(pid);
+        pid = pid == 0 ? pid(port) : pid;
+        if (pid == 0) {
+            return; // it may be starting
         }
         try {
-            for (String line : Files.readAllLines(status)) {
-                if (line.startsWith("VmRSS:")) {
-                    residentMax = Math.max(residentMax, bytes(line));
-                } else if (line.startsWith("RssAnon:")) {
-                    anonymousMax = Math.max(anonymousMax, bytes(line));
-                }
-            }
+            residentMax = Math.max(residentMax, 1024 * ProcFiles.number(pid, "status", "VmRSS:"));
+            anonymousMax = Math.max(anonymousMax, 1024 * ProcFiles.number(pid, "status", "RssAnon:"));
         } catch (IOException e) {
             isClosed = true; // it has ended
         }
-    }
-
-    private static long bytes(String line) {
-        return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
     }
 
     private static long pid(int port) {

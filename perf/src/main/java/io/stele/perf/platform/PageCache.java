@@ -1,6 +1,5 @@
-package io.stele.perf.versus;
+package io.stele.perf.platform;
 
-import io.stele.perf.load.BenchException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -10,11 +9,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
 /** Drops one directory's files from the page cache, with GNU {@code dd}. It needs no privileges. */
-final class PageCache {
+public final class PageCache {
     private PageCache() {}
 
     /** No process may have the files mapped. */
-    static void evict(Path directory) throws IOException, InterruptedException {
+    public static void evict(Path directory) throws IOException, InterruptedException {
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path file : paths.filter(Files::isRegularFile).toList()) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -25,7 +24,7 @@ final class PageCache {
                         .start();
                 String output = new String(dd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 if (dd.waitFor() != 0) {
-                    throw new BenchException("cannot drop " + file + " from the page cache: " + output.strip());
+                    throw new IOException("cannot drop " + file + " from the page cache: " + output.strip());
                 }
             }
         }

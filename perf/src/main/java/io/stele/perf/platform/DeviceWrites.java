@@ -1,19 +1,18 @@
-package io.stele.perf.versus;
+package io.stele.perf.platform;
 
-import io.stele.perf.load.BenchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Linux's count of the bytes written to the block device that holds a directory, by all processes. */
-final class DeviceWrites {
+public final class DeviceWrites {
     private static final int SECTORS_WRITTEN_FIELD = 6;
     private static final int SECTOR_BYTES = 512;
 
     private final Path directory;
     private final Path stat;
 
-    DeviceWrites(Path directory) throws IOException {
+    public DeviceWrites(Path directory) throws IOException {
         this.directory = directory;
         long device = (Long) Files.getAttribute(directory, "unix:dev");
         long major = (device >>> 8) & 0xFFF;
@@ -22,7 +21,7 @@ final class DeviceWrites {
     }
 
     /** Writes out what is dirty, then reads the counter. NaN without a block device, as on tmpfs or an overlay. */
-    double bytes() throws IOException, InterruptedException {
+    public double bytes() throws IOException, InterruptedException {
         if (!Files.isReadable(stat)) {
             return Double.NaN;
         }
@@ -31,7 +30,7 @@ final class DeviceWrites {
                         .start()
                         .waitFor()
                 != 0) {
-            throw new BenchException("cannot sync the file system of " + directory);
+            throw new IOException("cannot sync the file system of " + directory);
         }
         return Double.parseDouble(Files.readString(stat).trim().split(" +", -1)[SECTORS_WRITTEN_FIELD]) * SECTOR_BYTES;
     }
