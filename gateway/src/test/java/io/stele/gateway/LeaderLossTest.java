@@ -27,7 +27,7 @@ import io.stele.gateway.v3electionpb.CampaignRequest;
 import io.stele.gateway.v3electionpb.ElectionGrpc;
 import io.stele.gateway.v3electionpb.LeaderRequest;
 import io.stele.gateway.v3electionpb.LeaderResponse;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.platform.FreePorts;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.BlockingQueue;

@@ -4,7 +4,8 @@ import io.stele.client.SteleClient;
 import io.stele.server.Server;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.ClusterLayout;
+import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
@@ -190,26 +190,9 @@ public final class EmbeddedStele implements AutoCloseable {
     }
 
     private void configure(List<String> flags) {
-        int count = servers.length;
-        int[] ports = FreePorts.find(2 * count);
-        String scheme = flags.stream().anyMatch(flag -> flag.startsWith("--cert-file")) ? "https" : "http";
-        IntFunction<String> peerUrl = member -> "http://127.0.0.1:" + ports[count + member];
-        String cluster = IntStream.range(0, count)
-                .mapToObj(member -> "m" + member + "=" + peerUrl.apply(member))
-                .collect(Collectors.joining(","));
-        for (int member = 0; member < count; member++) {
-            List<String> all = new ArrayList<>(List.of(
-                    "--name=m" + member,
-                    "--data-dir=" + directory.resolve("m" + member),
-                    "--listen-client-urls=" + scheme + "://127.0.0.1:" + ports[member],
-                    "--wal-segment-bytes=" + 4 * 1024 * 1024));
-            if (count > 1) {
-                all.addAll(List.of(
-                        "--listen-peer-urls=" + peerUrl.apply(member),
-                        "--initial-advertise-peer-urls=" + peerUrl.apply(member),
-                        "--initial-cluster=" + cluster));
-            }
-            all.addAll(flags);
+        ClusterLayout layout = ClusterLayout.loopback(directory, FreePorts.find(2 * servers.length), flags);
+        for (int member = 0; member < servers.length; member++) {
+            List<String> all = layout.arguments(member, List.of("--wal-segment-bytes=" + 4 * 1024 * 1024), flags);
             ServerOptions options = new ServerOptions();
             new CommandLine(options).setOverwrittenOptionsAllowed(true).parseArgs(all.toArray(String[]::new));
             configs.add(options.toConfig());

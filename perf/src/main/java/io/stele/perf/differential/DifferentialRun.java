@@ -8,7 +8,7 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.Program;
 import io.stele.perf.process.ScratchDirectory;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

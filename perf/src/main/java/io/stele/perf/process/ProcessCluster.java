@@ -2,7 +2,8 @@ package io.stele.perf.process;
 
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.ClusterLayout;
+import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  */
 public final class ProcessCluster implements AutoCloseable {
     private final Program program;
-    private final Path directory;
+    private final ClusterLayout layout;
     private final MemberHosts hosts;
-    private final String scheme;
+
     private final List<String> flags;
-    private final int[] ports;
+
     private final ServerProcess[] nodes;
     private final long[] memberIds;
 
@@ -42,11 +42,11 @@ public final class ProcessCluster implements AutoCloseable {
     public ProcessCluster(
             Program program, Path directory, int count, List<String> flags, MemberHosts hosts, String scheme) {
         this.program = program;
-        this.directory = directory;
+
         this.hosts = hosts;
-        this.scheme = scheme;
+
         this.flags = flags;
-        ports = FreePorts.find(2 * count);
+        layout = ClusterLayout.of(directory, 0, FreePorts.find(2 * count), hosts::address, scheme, scheme);
         nodes = new ServerProcess[count];
         memberIds = new long[count];
     }
@@ -106,7 +106,7 @@ public final class ProcessCluster implements AutoCloseable {
         if (nodes[member] != null && nodes[member].isAlive()) {
             throw new IllegalStateException(name(member) + " is still running");
         }
-        Files.createDirectories(directory);
+        Files.createDirectories(layout.directory());
         nodes[member] = new ServerProcess(build.behind(hosts.wrapper(member)), arguments(member), log(member));
         return nodes[member];
     }
@@ -118,16 +118,13 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** The command line of a process that claims to be the member, with another directory or other listeners. */
     public List<String> arguments(int member, Path dataDirectory, String clientUrl, String listenPeerUrl) {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--name=" + name(member),
+        List<String> own = new ArrayList<>(layout.peerFlags(member));
+        own.set(0, "--listen-peer-urls=" + listenPeerUrl);
+        own.addAll(List.of(
                 "--data-dir=" + dataDirectory,
                 "--listen-client-urls=" + clientUrl,
-                "--advertise-client-urls=" + clientUrl,
-                "--listen-peer-urls=" + listenPeerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl(member),
-                "--initial-cluster=" + initialCluster()));
-        arguments.addAll(flags);
-        return arguments;
+                "--advertise-client-urls=" + clientUrl));
+        return layout.arguments(member, own, flags);
     }
 
     public int count() {
@@ -135,7 +132,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public String name(int member) {
-        return "m" + member;
+        return layout.names().get(member);
     }
 
     /** The member's latest process. */
@@ -149,16 +146,16 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public Path dataDirectory(int member) {
-        return directory.resolve(name(member));
+        return layout.dataDirectory(member);
     }
 
     public Path log(int member) {
-        return directory.resolve(name(member) + ".log");
+        return layout.directory().resolve(name(member) + ".log");
     }
 
     /** The host and port for clients. */
     public String endpoint(int member) {
-        return hosts.address(member) + ":" + ports[member];
+        return clientUrl(member).replaceFirst(".*://", "");
     }
 
     public List<String> endpoints() {
@@ -166,17 +163,15 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public String clientUrl(int member) {
-        return scheme + "://" + endpoint(member);
+        return layout.clientUrls().get(member);
     }
 
     public String peerUrl(int member) {
-        return scheme + "://" + hosts.address(member) + ":" + ports[count() + member];
+        return layout.peerUrls().get(member);
     }
 
     public String initialCluster() {
-        return IntStream.range(0, count())
-                .mapToObj(i -> name(i) + "=" + peerUrl(i))
-                .collect(Collectors.joining(","));
+        return layout.initialCluster();
     }
 
     /** Known only in a cluster that a static {@code start} method returned. */

@@ -1,8 +1,9 @@
 package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.ClusterLayout;
 import io.stele.transport.PrivateFiles;
+import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
@@ -32,9 +33,7 @@ final class LocalCluster implements AutoCloseable {
     private static final String PORTS_FILE = "local.properties";
     private static final long STOP_TIMEOUT_MS = 20_000;
 
-    private final Path directory;
-    private final int[] clientPorts;
-    private final int[] peerPorts;
+    private final ClusterLayout layout;
     private final List<LocalMember> members = new ArrayList<>();
     private final Consumer<String> log;
     private final boolean isSecure;
@@ -48,100 +47,65 @@ final class LocalCluster implements AutoCloseable {
         if (count < 1 || count > MEMBERS_MAX) {
             throw new ConfigException("--members must be between 1 and " + MEMBERS_MAX + ", got " + count);
         }
-        this.directory = directory;
+
         this.log = log;
         this.isSecure = isSecure;
-        clientPorts = new int[count];
-        peerPorts = new int[count];
+        int[] ports;
         try {
             Path file = directory.resolve(PORTS_FILE);
-            if (Files.exists(file)) {
-                readPorts(file);
-            } else {
-                takePorts();
-                Files.createDirectories(
-                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                writePorts(file);
-            }
+            ports = Files.exists(file) ? readPorts(file, count) : writePorts(file, FreePorts.find(2 * count));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot use " + directory + ": " + e.getMessage(), e);
         }
-        List<String> names =
-                IntStream.range(0, count).mapToObj(LocalCluster::name).toList();
-        certificates = isSecure ? new LocalCertificates(directory.resolve("certs"), names) : null;
+        String scheme = isSecure ? "https" : "http";
+        layout = ClusterLayout.of(directory, 1, ports, member -> "127.0.0.1", scheme, scheme);
+        certificates = isSecure ? new LocalCertificates(directory.resolve("certs"), layout.names()) : null;
     }
 
-    private void readPorts(Path file) throws IOException {
+    private int[] readPorts(Path file, int wanted) throws IOException {
         Properties ports = new Properties();
         try (Reader reader = Files.newBufferedReader(file)) {
             ports.load(reader);
         }
         int count = Integer.parseInt(ports.getProperty("members"));
-        if (count != clientPorts.length) {
-            throw new ConfigException(
-                    directory + " holds a cluster of " + count + " members, not " + clientPorts.length);
+        if (count != wanted) {
+            throw new ConfigException(file.getParent() + " holds a cluster of " + count + " members, not " + wanted);
         }
         if (Boolean.parseBoolean(ports.getProperty("secure")) != isSecure) {
-            throw new ConfigException(
-                    directory + " holds a cluster that was created " + (isSecure ? "without" : "with") + " --secure");
+            throw new ConfigException(file.getParent() + " holds a cluster that was created "
+                    + (isSecure ? "without" : "with") + " --secure");
         }
-        for (int i = 0; i < count; i++) {
-            clientPorts[i] = Integer.parseInt(ports.getProperty("client." + name(i)));
-            peerPorts[i] = Integer.parseInt(ports.getProperty("peer." + name(i)));
-        }
+        return IntStream.range(0, 2 * count)
+                .map(i -> Integer.parseInt(ports.getProperty(portName(i, count))))
+                .toArray();
     }
 
-    private void writePorts(Path file) throws IOException {
+    private int[] writePorts(Path file, int[] chosen) throws IOException {
         Properties ports = new Properties();
         ports.setProperty("secure", Boolean.toString(isSecure));
-        ports.setProperty("members", Integer.toString(clientPorts.length));
-        for (int i = 0; i < clientPorts.length; i++) {
-            ports.setProperty("client." + name(i), Integer.toString(clientPorts[i]));
-            ports.setProperty("peer." + name(i), Integer.toString(peerPorts[i]));
+        ports.setProperty("members", Integer.toString(chosen.length / 2));
+        for (int i = 0; i < chosen.length; i++) {
+            ports.setProperty(portName(i, chosen.length / 2), Integer.toString(chosen[i]));
         }
+        Files.createDirectories(
+                file.toAbsolutePath().getParent(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         try (Writer writer = Files.newBufferedWriter(PrivateFiles.touch(file))) {
             ports.store(writer, "ports of a cluster that 'stele local' has started");
         }
+        return chosen;
     }
 
-    private void takePorts() {
-        int[] ports = FreePorts.find(2 * clientPorts.length);
-        System.arraycopy(ports, 0, clientPorts, 0, clientPorts.length);
-        System.arraycopy(ports, clientPorts.length, peerPorts, 0, peerPorts.length);
-    }
-
-    private static String name(int member) {
-        return "m" + (member + 1);
-    }
-
-    private String peerUrl(int member) {
-        return url(peerPorts[member]);
-    }
-
-    private String url(int port) {
-        return (isSecure ? "https" : "http") + "://127.0.0.1:" + port;
+    private static String portName(int index, int count) {
+        return (index < count ? "client.m" : "peer.m") + (index % count + 1);
     }
 
     /** Starts all members; true when all of them serve. */
     boolean start() {
-        String initial = IntStream.range(0, clientPorts.length)
-                .mapToObj(i -> name(i) + "=" + peerUrl(i))
-                .collect(Collectors.joining(","));
-        for (int i = 0; i < clientPorts.length; i++) {
-            List<String> flags = new ArrayList<>(List.of(
-                    "--name=" + name(i),
-                    "--data-dir=" + directory.resolve(name(i)),
-                    "--listen-client-urls=" + url(clientPorts[i])));
-            if (isSecure) {
-                flags.addAll(certificates.serverFlags(name(i)));
-            }
-            if (clientPorts.length > 1) {
-                flags.add("--listen-peer-urls=" + peerUrl(i));
-                flags.add("--initial-advertise-peer-urls=" + peerUrl(i));
-                flags.add("--initial-cluster=" + initial);
-                flags.add("--warm-up-timeout=0");
-            }
-            members.add(new LocalMember(name(i), flags, log));
+        List<String> defaults = layout.names().size() > 1 ? List.of("--warm-up-timeout=0") : List.of();
+        for (String name : layout.names()) {
+            List<String> tls = isSecure ? certificates.serverFlags(name) : List.of();
+            members.add(new LocalMember(name, layout.arguments(members.size(), defaults, tls), log));
         }
         boolean allReady = true;
         for (LocalMember member : members) {
@@ -152,9 +116,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Where clients find the members, separated by commas. */
     String endpoints() {
-        return IntStream.of(clientPorts)
-                .mapToObj(port -> isSecure ? url(port) : "127.0.0.1:" + port)
-                .collect(Collectors.joining(","));
+        return String.join(",", layout.clientUrls()).replace("http://", "");
     }
 
     /** The flags with which stelectl or etcdctl connects, quoted for a shell. */

@@ -9,7 +9,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.network.PeerBuffers;
 import io.stele.server.node.agent.FailStop;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsSettings;

@@ -10,7 +10,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.SteleClient;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.Program;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

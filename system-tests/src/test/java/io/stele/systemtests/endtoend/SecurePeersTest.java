@@ -9,7 +9,7 @@ import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.server.Server;
 import io.stele.server.config.ServerOptions;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package io.stele.testkit.process;
 
 import io.stele.client.SteleClient;
+import io.stele.transport.ClusterLayout;
+import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,13 +11,10 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -31,10 +30,9 @@ public final class ProcessStele implements AutoCloseable {
 
     private final Installation installation;
     private final List<String> flags;
-    private final String scheme;
+    private final ClusterLayout layout;
 
-    /** The client ports, then the peer ports, then the metrics ports. */
-    private final int[] ports;
+    private final int[] metricsPorts;
 
     /** Null for a stopped member. */
     private final Process[] processes;
@@ -43,10 +41,11 @@ public final class ProcessStele implements AutoCloseable {
 
     private ProcessStele(int members, List<String> flags) throws IOException {
         this.flags = flags;
-        scheme = flags.stream().anyMatch(flag -> flag.matches("--(cert-file|auto-tls).*")) ? "https" : "http";
-        ports = Ports.find(3 * members);
+        int[] ports = FreePorts.find(3 * members);
+        metricsPorts = Arrays.copyOfRange(ports, 2 * members, ports.length);
         processes = new Process[members];
         installation = new Installation();
+        layout = ClusterLayout.loopback(installation.directory(), Arrays.copyOf(ports, 2 * members), flags);
     }
 
     /** Starts one node. */
@@ -80,12 +79,12 @@ public final class ProcessStele implements AutoCloseable {
 
     /** Returns the client URLs of all members, separated by commas, as {@code stele.endpoints} takes them. */
     public String endpoints() {
-        return IntStream.range(0, processes.length).mapToObj(this::endpoint).collect(Collectors.joining(","));
+        return String.join(",", layout.clientUrls());
     }
 
     /** Returns the client URL of one member, numbered from 0. */
     public String endpoint(int member) {
-        return scheme + "://127.0.0.1:" + ports[Objects.checkIndex(member, processes.length)];
+        return layout.clientUrls().get(member);
     }
 
     /** Connects a new client with default settings. The caller closes it. */
@@ -181,31 +180,16 @@ public final class ProcessStele implements AutoCloseable {
     }
 
     private List<String> flagsOf(int member) {
-        int count = processes.length;
-        Map<String, String> own = new LinkedHashMap<>();
-        own.put("--name", "m" + member);
-        own.put("--data-dir", installation.directory().resolve("m" + member).toString());
-        own.put("--listen-client-urls", endpoint(member));
-        own.put("--listen-metrics-urls", url(2 * count + member));
-        own.put("--wal-segment-bytes", String.valueOf(4 * 1024 * 1024));
-        if (count > 1) {
-            own.put("--warm-up-timeout", "0");
-            own.put("--listen-peer-urls", url(count + member));
-            own.put("--initial-advertise-peer-urls", url(count + member));
-            own.put(
-                    "--initial-cluster",
-                    IntStream.range(0, count)
-                            .mapToObj(each -> "m" + each + "=" + url(count + each))
-                            .collect(Collectors.joining(",")));
+        List<String> own = new ArrayList<>(
+                List.of("--listen-metrics-urls=" + metricsUrl(member), "--wal-segment-bytes=" + 4 * 1024 * 1024));
+        if (processes.length > 1) {
+            own.add("--warm-up-timeout=0");
         }
-        flags.forEach(flag -> own.remove(flag.split("=", 2)[0]));
-        List<String> all = new ArrayList<>(flags);
-        own.forEach((name, value) -> all.add(name + "=" + value));
-        return all;
+        return layout.arguments(member, own, flags);
     }
 
-    private String url(int portIndex) {
-        return "http://127.0.0.1:" + ports[portIndex];
+    private String metricsUrl(int member) {
+        return "http://127.0.0.1:" + metricsPorts[member];
     }
 
     private boolean leads(int member) {
@@ -215,9 +199,8 @@ public final class ProcessStele implements AutoCloseable {
     /** Returns an empty text if the member does not answer with success. */
     private String fetch(int member, String path) {
         try {
-            URLConnection connection = URI.create(url(2 * processes.length + member) + path)
-                    .toURL()
-                    .openConnection(Proxy.NO_PROXY);
+            URLConnection connection =
+                    URI.create(metricsUrl(member) + path).toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(HTTP_TIMEOUT_MS);
             connection.setReadTimeout(HTTP_TIMEOUT_MS);
             try (InputStream in = connection.getInputStream()) {

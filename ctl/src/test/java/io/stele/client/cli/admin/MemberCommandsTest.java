@@ -13,7 +13,7 @@ import io.stele.client.cli.command.Session;
 import io.stele.client.cli.text.CliException;
 import io.stele.client.cli.text.Console;
 import io.stele.client.cli.text.Octets;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.platform.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.ArrayList;

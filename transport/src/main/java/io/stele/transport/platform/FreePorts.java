@@ -1,4 +1,4 @@
-package io.stele.server.platform;
+package io.stele.transport.platform;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
