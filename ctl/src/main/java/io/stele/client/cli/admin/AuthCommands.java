@@ -3,9 +3,12 @@ package io.stele.client.cli.admin;
 import static io.stele.client.cli.command.Connection.await;
 
 import io.stele.client.AuthClient;
+import io.stele.client.AuthResult;
 import io.stele.client.cli.command.Invocation;
 import io.stele.client.cli.format.OutputFormat;
 import io.stele.client.cli.text.CliException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The commands auth enable, disable and status. */
 public final class AuthCommands {
@@ -61,5 +64,12 @@ public final class AuthCommands {
         if (!invocation.arguments().isEmpty()) {
             throw Invocation.badArguments("auth " + command + " command does not accept any arguments");
         }
+    }
+
+    /** Checks the output format, makes the change, and reports it. */
+    static int change(Invocation invocation, Function<AuthClient, CompletableFuture<AuthResult>> request, String text) {
+        OutputFormat format = invocation.format();
+        format.done(await(request.apply(invocation.client().auth())).header(), text);
+        return 0;
     }
 }

@@ -103,7 +103,10 @@ public final class MemberCommands {
                     invocation.connection(List.of(endpoint)).client().maintenance();
             StatusResult status = await(member.status());
             if (status.leaderId() == status.header().memberId()) {
-                format.leaderMoved(await(member.moveLeader(target)), status.leaderId(), target);
+                format.done(
+                        await(member.moveLeader(target)).header(),
+                        "Leadership transferred from " + Long.toHexString(status.leaderId()) + " to "
+                                + Long.toHexString(target));
                 return 0;
             }
         }

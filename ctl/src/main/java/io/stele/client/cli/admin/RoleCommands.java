@@ -2,7 +2,6 @@ package io.stele.client.cli.admin;
 
 import static io.stele.client.cli.command.Connection.await;
 
-import io.stele.client.AuthResult;
 import io.stele.client.Permission;
 import io.stele.client.cli.command.Invocation;
 import io.stele.client.cli.format.OutputFormat;
@@ -18,17 +17,12 @@ public final class RoleCommands {
 
     public static int add(Invocation invocation) {
         String name = name(invocation, "add");
-        OutputFormat format = invocation.format();
-        format.authChanged(await(invocation.client().auth().addRole(Octets.text(name))), "Role " + name + " created");
-        return 0;
+        return AuthCommands.change(invocation, auth -> auth.addRole(Octets.text(name)), "Role " + name + " created");
     }
 
     public static int delete(Invocation invocation) {
         String name = name(invocation, "delete");
-        OutputFormat format = invocation.format();
-        format.authChanged(
-                await(invocation.client().auth().deleteRole(Octets.text(name))), "Role " + name + " deleted");
-        return 0;
+        return AuthCommands.change(invocation, auth -> auth.deleteRole(Octets.text(name)), "Role " + name + " deleted");
     }
 
     public static int get(Invocation invocation) {
@@ -56,14 +50,12 @@ public final class RoleCommands {
         Permission.Type type = type(arguments.get(1));
         String key = key(arguments.get(2));
         String end = end(invocation, arguments.subList(2, arguments.size()));
-        OutputFormat format = invocation.format();
         String role = arguments.get(0);
-        AuthResult granted = await(invocation
-                .client()
-                .auth()
-                .grantPermission(Octets.text(role), new Permission(type, Octets.bytes(key), Octets.bytes(end))));
-        format.authChanged(granted, "Role " + role + " updated");
-        return 0;
+        return AuthCommands.change(
+                invocation,
+                auth -> auth.grantPermission(
+                        Octets.text(role), new Permission(type, Octets.bytes(key), Octets.bytes(end))),
+                "Role " + role + " updated");
     }
 
     public static int revokePermission(Invocation invocation) {
@@ -74,13 +66,12 @@ public final class RoleCommands {
         }
         String key = key(arguments.get(1));
         String end = end(invocation, arguments.subList(1, arguments.size()));
-        OutputFormat format = invocation.format();
         String role = arguments.get(0);
-        AuthResult revoked = await(
-                invocation.client().auth().revokePermission(Octets.text(role), Octets.bytes(key), Octets.bytes(end)));
         String what = end.isEmpty() ? "key " + key : "range " + SimpleFormat.interval(key, end);
-        format.authChanged(revoked, "Permission of " + what + " is revoked from role " + role);
-        return 0;
+        return AuthCommands.change(
+                invocation,
+                auth -> auth.revokePermission(Octets.text(role), Octets.bytes(key), Octets.bytes(end)),
+                "Permission of " + what + " is revoked from role " + role);
     }
 
     private static Permission.Type type(String word) {

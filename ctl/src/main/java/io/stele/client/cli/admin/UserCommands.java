@@ -40,16 +40,13 @@ public final class UserCommands {
                 password == null
                         ? auth.addUserWithoutPassword(Octets.text(name))
                         : auth.addUser(Octets.text(name), Octets.text(password)));
-        format.authChanged(added, "User " + name + " created");
+        format.done(added.header(), "User " + name + " created");
         return 0;
     }
 
     public static int delete(Invocation invocation) {
         String name = name(invocation, "user delete command requires user name as its argument");
-        OutputFormat format = invocation.format();
-        format.authChanged(
-                await(invocation.client().auth().deleteUser(Octets.text(name))), "User " + name + " deleted");
-        return 0;
+        return AuthCommands.change(invocation, auth -> auth.deleteUser(Octets.text(name)), "User " + name + " deleted");
     }
 
     public static int get(Invocation invocation) {
@@ -89,28 +86,27 @@ public final class UserCommands {
         String name = name(invocation, "user passwd command requires user name as its argument");
         OutputFormat format = invocation.format();
         String password = password(invocation, name);
-        format.authChanged(
-                await(invocation.client().auth().changePassword(Octets.text(name), Octets.text(password))),
+        format.done(
+                await(invocation.client().auth().changePassword(Octets.text(name), Octets.text(password)))
+                        .header(),
                 "Password updated");
         return 0;
     }
 
     public static int grantRole(Invocation invocation) {
         List<String> names = names(invocation, "user grant command requires user name and role name as its argument");
-        OutputFormat format = invocation.format();
-        AuthResult granted =
-                await(invocation.client().auth().grantRole(Octets.text(names.get(0)), Octets.text(names.get(1))));
-        format.authChanged(granted, "Role " + names.get(1) + " is granted to user " + names.get(0));
-        return 0;
+        return AuthCommands.change(
+                invocation,
+                auth -> auth.grantRole(Octets.text(names.get(0)), Octets.text(names.get(1))),
+                "Role " + names.get(1) + " is granted to user " + names.get(0));
     }
 
     public static int revokeRole(Invocation invocation) {
         List<String> names = names(invocation, "user revoke-role requires user name and role name as its argument");
-        OutputFormat format = invocation.format();
-        AuthResult revoked =
-                await(invocation.client().auth().revokeRole(Octets.text(names.get(0)), Octets.text(names.get(1))));
-        format.authChanged(revoked, "Role " + names.get(1) + " is revoked from user " + names.get(0));
-        return 0;
+        return AuthCommands.change(
+                invocation,
+                auth -> auth.revokeRole(Octets.text(names.get(0)), Octets.text(names.get(1))),
+                "Role " + names.get(1) + " is revoked from user " + names.get(0));
     }
 
     private static String name(Invocation invocation, String complaint) {

@@ -14,11 +14,9 @@ import io.stele.client.KeyValue;
 import io.stele.client.LeaseGrantResult;
 import io.stele.client.LeaseKeepAliveResult;
 import io.stele.client.LeaseListResult;
-import io.stele.client.LeaseRevokeResult;
 import io.stele.client.LeaseTimeToLiveResult;
 import io.stele.client.Member;
 import io.stele.client.MemberListResult;
-import io.stele.client.MoveLeaderResult;
 import io.stele.client.OpResult;
 import io.stele.client.Permission;
 import io.stele.client.PutResult;
@@ -138,11 +136,6 @@ public final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void leaseRevoked(long id, LeaseRevokeResult reply) {
-        header(reply.header());
-    }
-
-    @Override
     public void leaseRenewed(LeaseKeepAliveResult reply) {
         header(reply.header());
         field("ID", lease(reply.leaseId()));
@@ -209,11 +202,6 @@ public final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void leaderMoved(MoveLeaderResult reply, long from, long to) {
-        header(reply.header());
-    }
-
-    @Override
     public void alarms(AlarmResult reply) {
         header(reply.header());
         for (Alarm alarm : reply.alarms()) {
@@ -234,8 +222,8 @@ public final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void authChanged(AuthResult reply, String text) {
-        header(reply.header());
+    public void done(Header header, String text) {
+        header(header);
     }
 
     @Override

@@ -13,11 +13,9 @@ import io.stele.client.KeyValue;
 import io.stele.client.LeaseGrantResult;
 import io.stele.client.LeaseKeepAliveResult;
 import io.stele.client.LeaseListResult;
-import io.stele.client.LeaseRevokeResult;
 import io.stele.client.LeaseTimeToLiveResult;
 import io.stele.client.Member;
 import io.stele.client.MemberListResult;
-import io.stele.client.MoveLeaderResult;
 import io.stele.client.OpResult;
 import io.stele.client.Permission;
 import io.stele.client.PutResult;
@@ -192,11 +190,6 @@ public final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void leaseRevoked(long id, LeaseRevokeResult reply) {
-        println(header(new JsonText().begin(), reply.header()).end());
-    }
-
-    @Override
     public void leaseRenewed(LeaseKeepAliveResult reply) {
         JsonText json = new JsonText().begin();
         headerFields(json, reply.header());
@@ -250,12 +243,7 @@ public final class JsonFormat implements OutputFormat {
 
     @Override
     public void members(MemberListResult reply) {
-        JsonText json = memberHeader(reply.header()).beginList("members");
-        for (Member member : reply.members()) {
-            memberFields(json.begin(), member);
-            json.end();
-        }
-        println(json.endList().end());
+        printMembers(memberHeader(reply.header()), reply);
     }
 
     @Override
@@ -267,6 +255,10 @@ public final class JsonFormat implements OutputFormat {
                 json.end();
             }
         }
+        printMembers(json, reply);
+    }
+
+    private void printMembers(JsonText json, MemberListResult reply) {
         json.beginList("members");
         for (Member member : reply.members()) {
             memberFields(json.begin(), member);
@@ -278,11 +270,6 @@ public final class JsonFormat implements OutputFormat {
     @Override
     public void memberChanged(MemberListResult reply, String done) {
         members(reply);
-    }
-
-    @Override
-    public void leaderMoved(MoveLeaderResult reply, long from, long to) {
-        println(header(new JsonText().begin(), reply.header()).end());
     }
 
     private JsonText memberHeader(Header header) {
@@ -341,8 +328,8 @@ public final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void authChanged(AuthResult reply, String text) {
-        println(header(new JsonText().begin(), reply.header()).end());
+    public void done(Header header, String text) {
+        println(header(new JsonText().begin(), header).end());
     }
 
     @Override

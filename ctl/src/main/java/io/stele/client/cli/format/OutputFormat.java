@@ -10,10 +10,8 @@ import io.stele.client.KeyValue;
 import io.stele.client.LeaseGrantResult;
 import io.stele.client.LeaseKeepAliveResult;
 import io.stele.client.LeaseListResult;
-import io.stele.client.LeaseRevokeResult;
 import io.stele.client.LeaseTimeToLiveResult;
 import io.stele.client.MemberListResult;
-import io.stele.client.MoveLeaderResult;
 import io.stele.client.PutResult;
 import io.stele.client.SelectorChange;
 import io.stele.client.TxnResult;
@@ -60,8 +58,6 @@ public interface OutputFormat extends ListFormat {
 
     void leaseGranted(LeaseGrantResult reply);
 
-    void leaseRevoked(long id, LeaseRevokeResult reply);
-
     void leaseRenewed(LeaseKeepAliveResult reply);
 
     void leaseTime(LeaseTimeToLiveResult reply, boolean keys);
@@ -73,15 +69,13 @@ public interface OutputFormat extends ListFormat {
     /** {@code done} describes the change, as in "removed from". */
     void memberChanged(MemberListResult reply, String done);
 
-    void leaderMoved(MoveLeaderResult reply, long from, long to);
-
     void alarms(AlarmResult reply);
 
     /** {@code text} is what the simple format prints. */
     void downgraded(DowngradeResult reply, String text);
 
-    /** {@code text} is what the simple format prints. */
-    void authChanged(AuthResult reply, String text);
+    /** A reply that has only a header. {@code text} is what the simple format prints. */
+    void done(Header header, String text);
 
     void authStatus(AuthResult reply);
 

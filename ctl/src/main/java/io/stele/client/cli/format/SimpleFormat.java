@@ -13,11 +13,9 @@ import io.stele.client.KeyValue;
 import io.stele.client.LeaseGrantResult;
 import io.stele.client.LeaseKeepAliveResult;
 import io.stele.client.LeaseListResult;
-import io.stele.client.LeaseRevokeResult;
 import io.stele.client.LeaseTimeToLiveResult;
 import io.stele.client.Member;
 import io.stele.client.MemberListResult;
-import io.stele.client.MoveLeaderResult;
 import io.stele.client.OpResult;
 import io.stele.client.Permission;
 import io.stele.client.PutResult;
@@ -108,11 +106,6 @@ public final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void leaseRevoked(long id, LeaseRevokeResult reply) {
-        console.println("lease " + GoNumber.hex16(id) + " revoked");
-    }
-
-    @Override
     public void leaseRenewed(LeaseKeepAliveResult reply) {
         console.println("lease " + GoNumber.hex16(reply.leaseId()) + " keepalived with TTL(" + reply.ttl() + ")");
     }
@@ -197,11 +190,6 @@ public final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void leaderMoved(MoveLeaderResult reply, long from, long to) {
-        console.println("Leadership transferred from " + Long.toHexString(from) + " to " + Long.toHexString(to));
-    }
-
-    @Override
     public void alarms(AlarmResult reply) {
         for (Alarm alarm : reply.alarms()) {
             console.println("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.kind() + " ");
@@ -214,7 +202,7 @@ public final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void authChanged(AuthResult reply, String text) {
+    public void done(Header header, String text) {
         console.println(text);
     }
 

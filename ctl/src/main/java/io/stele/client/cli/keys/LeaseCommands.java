@@ -44,7 +44,8 @@ public final class LeaseCommands {
         long id = lease(invocation, "lease revoke command needs 1 argument");
         OutputFormat format = invocation.format();
         try {
-            format.leaseRevoked(id, await(invocation.client().lease().revoke(id)));
+            format.done(
+                    await(invocation.client().lease().revoke(id)).header(), "lease " + GoNumber.hex16(id) + " revoked");
         } catch (CliException e) {
             throw new CliException(e.exitCode(), "failed to revoke lease (" + e.getMessage() + ")");
         }
