@@ -25,10 +25,20 @@ import org.agrona.ExpandableArrayBuffer;
 
 /** Encodes the model's replies. */
 final class Reply {
+    private static final int BLOCK_LENGTH_MAX = 128;
+
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KeyValueEncoder keyValue = new KeyValueEncoder();
     private int length;
+
+    /** Writes the fields that all replies begin with, clears the others, and returns the reply's position. */
+    private int begin(long correlationId, long revision) {
+        int body = length + MessageHeaderEncoder.ENCODED_LENGTH;
+        buffer.setMemory(body, BLOCK_LENGTH_MAX, (byte) 0);
+        new PutReplyEncoder().wrap(buffer, body).correlationId(correlationId).revision(revision);
+        return length;
+    }
 
     byte[] take() {
         byte[] bytes = new byte[length];
@@ -38,71 +48,42 @@ final class Reply {
     }
 
     void error(long correlationId, ApiError error) {
+        error(correlationId, error, false);
+    }
+
+    private void error(long correlationId, ApiError error, boolean isApplied) {
         length = 0;
-        ErrorReplyEncoder e = new ErrorReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(0)
-                .raftTerm(0);
-        e.code(error.code()).flags().clear().notApplied(true);
+        var e = new ErrorReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, 0), header);
+        e.code(error.code()).flags().notApplied(!isApplied).applied(isApplied);
         e.text(error.text());
         length = e.limit();
     }
 
     /** The write was applied earlier, and its reply is no longer stored. */
     void replyLost(long correlationId) {
-        length = 0;
-        ErrorReplyEncoder e = new ErrorReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(0)
-                .raftTerm(0);
-        e.code(ApiError.REPLY_LOST.code()).flags().clear().applied(true);
-        e.text(ApiError.REPLY_LOST.text());
-        length = e.limit();
+        error(correlationId, ApiError.REPLY_LOST, true);
     }
 
     void auth(long correlationId, long revision, long authRevision, boolean isEnabled) {
-        AuthReplyEncoder e = new AuthReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.authRevision(authRevision)
-                .enabled((short) (isEnabled ? 1 : 0))
-                .itemCount(0)
-                .flags()
-                .clear();
+        var e = new AuthReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.authRevision(authRevision).enabled((short) (isEnabled ? 1 : 0)).itemCount(0);
         length = e.limit();
     }
 
     void openSession(long correlationId, long revision) {
-        OpenSessionReplyEncoder e = new OpenSessionReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.sessionId(0).slotCount(SessionModel.SLOTS).flags().clear();
+        var e = new OpenSessionReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.sessionId(0).slotCount(SessionModel.SLOTS);
         length = e.limit();
     }
 
     void closeSession(long correlationId, long revision) {
-        CloseSessionReplyEncoder e = new CloseSessionReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.flags().clear();
+        var e = new CloseSessionReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
         length = e.limit();
     }
 
     void put(long correlationId, long revision, Version previous, byte[] key) {
-        PutReplyEncoder e = new PutReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.flags().clear().previous(previous != null);
+        var e = new PutReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.flags().previous(previous != null);
         length = e.limit();
         if (previous != null) {
             pair(key, previous);
@@ -110,34 +91,22 @@ final class Reply {
     }
 
     void range(long correlationId, long revision, boolean more, long pairCount, long count) {
-        RangeReplyEncoder e = new RangeReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.kvCount(pairCount).count(count).flags().clear().more(more);
+        var e = new RangeReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.kvCount(pairCount).count(count).flags().more(more);
         length = e.limit();
     }
 
     void delete(long correlationId, long revision, long pairCount, long deleted) {
-        DeleteRangeReplyEncoder e = new DeleteRangeReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.kvCount(pairCount).deleted(deleted).flags().clear();
+        var e = new DeleteRangeReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.kvCount(pairCount).deleted(deleted);
         length = e.limit();
     }
 
     /** Returns the reply's position, for {@link #txnRevision}. */
     int txn(long correlationId, boolean succeeded, long replyCount) {
         int at = length;
-        TxnReplyEncoder e = new TxnReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(0)
-                .raftTerm(0);
-        e.replyCount(replyCount).flags().clear().succeeded(succeeded);
+        var e = new TxnReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, 0), header);
+        e.replyCount(replyCount).flags().succeeded(succeeded);
         length = e.limit();
         return at;
     }
@@ -150,74 +119,43 @@ final class Reply {
 
     /** Without its item, as in the canonical form. */
     void index(long correlationId, long revision) {
-        IndexReplyEncoder e = new IndexReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.indexCount(1).flags().clear();
+        var e = new IndexReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.indexCount(1);
         length = e.limit();
     }
 
     void compact(long correlationId, long revision) {
-        CompactReplyEncoder e = new CompactReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.flags().clear();
+        var e = new CompactReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
         length = e.limit();
     }
 
     void grant(long correlationId, long revision, long leaseId, long ttl) {
-        LeaseGrantReplyEncoder e = new LeaseGrantReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.leaseId(leaseId).ttl(ttl).flags().clear();
+        var e = new LeaseGrantReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.leaseId(leaseId).ttl(ttl);
         length = e.limit();
     }
 
     void revoke(long correlationId, long revision) {
-        LeaseRevokeReplyEncoder e = new LeaseRevokeReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.flags().clear();
+        var e = new LeaseRevokeReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
         length = e.limit();
     }
 
     void timeToLive(long correlationId, long revision, long leaseId, Long ttl, List<byte[]> keys) {
-        LeaseTimeToLiveReplyEncoder e = new LeaseTimeToLiveReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
+        var e = new LeaseTimeToLiveReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
         e.kvCount(keys.size()).leaseId(leaseId).ttl(ttl == null ? -1 : 1).grantedTtl(ttl == null ? 0 : ttl);
-        e.flags().clear();
         length = e.limit();
         keys.forEach(key -> pair(key, Version.NOTHING));
     }
 
     void keepAlive(long correlationId, long revision, long leaseId, Long ttl) {
-        LeaseKeepAliveReplyEncoder e = new LeaseKeepAliveReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.leaseId(leaseId).ttl(ttl == null ? 0 : ttl).flags().clear();
+        var e = new LeaseKeepAliveReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.leaseId(leaseId).ttl(ttl == null ? 0 : ttl);
         length = e.limit();
     }
 
     void leases(long correlationId, long revision, Collection<Long> leases) {
-        LeaseLeasesReplyEncoder e = new LeaseLeasesReplyEncoder();
-        e.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(0);
-        e.leaseCount(leases.size()).flags().clear();
+        var e = new LeaseLeasesReplyEncoder().wrapAndApplyHeader(buffer, begin(correlationId, revision), header);
+        e.leaseCount(leases.size());
         length = e.limit();
         for (long lease : leases) {
             LeaseItemEncoder item = new LeaseItemEncoder();
