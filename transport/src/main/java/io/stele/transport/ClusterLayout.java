@@ -55,7 +55,7 @@ public record ClusterLayout(Path directory, List<String> names, List<String> cli
                 "--initial-cluster=" + initialCluster());
     }
 
-    /** A member's command line. A single member gets no peer flags. Each list replaces earlier flags of the same name. */
+    /** A member's command line. A single member gets no peer flags. Later lists replace flags of the same name. */
     public List<String> arguments(int member, List<String> defaults, List<String> overrides) {
         List<String> all = new ArrayList<>(List.of(
                 "--name=" + names.get(member),

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code stele-bench versus}: every comparison of servers. This class runs the standard loads in alternating rounds; the
- * other workloads are its subcommands.
+ * {@code stele-bench versus}: every comparison of servers. This class runs the standard loads in alternating rounds;
+ * the other workloads are its subcommands.
  *
  * <p>etcd 3.4 copies its read buffer for every read, at the length to which the largest write batch grew it. For its
  * best gets, restart it after the key space is loaded and run {@code --only get-256}.
@@ -72,8 +72,8 @@ final class VersusCommand extends ConsoleCommand {
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "Of put-1, put-256, get-256, txn-256, list-50k. Default: all; get-256,put-256 with a SET other than cluster")
+            description = "Of put-1, put-256, get-256, txn-256, list-50k. Default: all, but only get-256 and put-256"
+                    + " with a SET other than cluster")
     private List<String> only = List.of();
 
     @Option(names = "--rounds", paramLabel = "N", description = "Runs per load and server. Default: ${DEFAULT-VALUE}")
@@ -85,8 +85,8 @@ final class VersusCommand extends ConsoleCommand {
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
-            description =
-                    "Unmeasured load before a run. Default: until JIT compilation settles. With a SET, before the first round only: 18s")
+            description = "Unmeasured load before a run. Default: until JIT compilation settles."
+                    + " With a SET, before the first round only: 18s")
     private Duration warmUp;
 
     @Option(names = "--clients", paramLabel = "N", description = "Concurrent requests. Default: ${DEFAULT-VALUE}")
