@@ -33,6 +33,12 @@ public final class RequestCodec extends RequestEncoder<RequestCodec> {
         return limit;
     }
 
+    /** Sets the correlation ID of the last request; returns its length. */
+    public int withId(long correlationId) {
+        setCorrelationId(0, correlationId);
+        return limit;
+    }
+
     private void write(Request request) {
         if (request instanceof Request.Operation operation) {
             writeOperation(operation);

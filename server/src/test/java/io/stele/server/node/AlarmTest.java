@@ -6,19 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.AuthRequests;
 import io.stele.machine.cluster.AlarmTable;
-import io.stele.transport.codec.AlarmRequestEncoder;
+import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestCodec;
 import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.CompactRequestEncoder;
-import io.stele.transport.codec.DeleteRangeRequestEncoder;
-import io.stele.transport.codec.LeaseGrantRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.StatusReplyDecoder;
-import io.stele.transport.codec.StatusRequestEncoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -30,8 +26,8 @@ final class AlarmTest {
     private static final int LIFT = 2;
     private static final long QUOTA = 512 * 1024;
 
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final RequestCodec codec = new RequestCodec();
+    private final MutableDirectBuffer buffer = codec.buffer();
 
     @Test
     void shouldRefuseWritesOnAllMembersUntilSpaceIsFreedAndTheAlarmIsDisarmed() {
@@ -164,9 +160,7 @@ final class AlarmTest {
     }
 
     private String errors(SimCluster.Member member) {
-        StatusRequestEncoder status = new StatusRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        status.correlationId(5);
-        member.send(buffer, status.limit());
+        member.send(buffer, codec.status().withId(5));
         UnsafeBuffer frame = new UnsafeBuffer(member.answerFrame());
         StatusReplyDecoder reply = new StatusReplyDecoder().wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder());
         reply.skipServerVersion();
@@ -175,34 +169,18 @@ final class AlarmTest {
     }
 
     private int alarm(int action, int alarm, long memberId) {
-        AlarmRequestEncoder request = new AlarmRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        request.correlationId(1).sessionId(0).sequence(0);
-        request.memberId(memberId).action((short) action).alarm((short) alarm).cause((short) 0);
-        return request.limit();
+        return codec.alarm(action, memberId, alarm).withId(1);
     }
 
     private int grant() {
-        LeaseGrantRequestEncoder request = new LeaseGrantRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        request.correlationId(2).sessionId(0).sequence(0).leaseId(0).ttl(100);
-        return request.limit();
+        return codec.leaseGrant(0, 100).withId(2);
     }
 
     private int compact(long revision) {
-        CompactRequestEncoder request = new CompactRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        request.correlationId(3)
-                .sessionId(0)
-                .sequence(0)
-                .revision(revision)
-                .flags()
-                .clear();
-        return request.limit();
+        return codec.compact(revision, false).withId(3);
     }
 
     private int deleteAll() {
-        DeleteRangeRequestEncoder request = new DeleteRangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        request.correlationId(4).sessionId(0).sequence(0).flags().clear();
-        byte[] all = {0};
-        request.putKey(all, 0, 1).putRangeEnd(all, 0, 1);
-        return request.limit();
+        return codec.encode(Request.deleteRange("\0", "\0"), 4);
     }
 }

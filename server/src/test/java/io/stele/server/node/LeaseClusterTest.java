@@ -6,29 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.LeaseGrantReplyDecoder;
-import io.stele.transport.codec.LeaseGrantRequestEncoder;
 import io.stele.transport.codec.LeaseItemDecoder;
 import io.stele.transport.codec.LeaseKeepAliveReplyDecoder;
-import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
-import io.stele.transport.codec.LeaseLeasesRequestEncoder;
 import io.stele.transport.codec.LeaseRevokeReplyDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
-import io.stele.transport.codec.LeaseTimeToLiveRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.PutRequestEncoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,8 +30,8 @@ import org.junit.jupiter.api.Test;
 class LeaseClusterTest {
     private static final long ODD_TTL = 123_456_789;
 
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final RequestCodec codec = new RequestCodec();
+    private final MutableDirectBuffer buffer = codec.buffer();
     private final MessageHeaderDecoder replyHeader = new MessageHeaderDecoder();
     private SimCluster cluster;
 
@@ -110,9 +103,7 @@ class LeaseClusterTest {
     }
 
     private List<Long> list(SimCluster.Member at) {
-        LeaseLeasesRequestEncoder request = new LeaseLeasesRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, header).correlationId(5);
-        at.send(buffer, request.limit());
+        at.send(buffer, codec.leases().withId(5));
         UnsafeBuffer reply = receive(at);
         MessageSequence sequence = new MessageSequence().wrap(reply, 0, reply.capacity());
         List<Long> ids = new ArrayList<>();
@@ -213,15 +204,7 @@ class LeaseClusterTest {
     }
 
     private void deleteAll(SimCluster.Member at) {
-        DeleteRangeRequestEncoder request = new DeleteRangeRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(6)
-                .sessionId(0)
-                .sequence(0)
-                .flags()
-                .clear();
-        request.putKey(new byte[] {'a'}, 0, 1).putRangeEnd(new byte[] {'b'}, 0, 1);
-        assertEquals("ok", at.sendNow(buffer, request.limit()));
+        assertEquals("ok", at.sendNow(buffer, codec.encode(Request.deleteRange("a", "b"), 6)));
     }
 
     @Test
@@ -376,14 +359,7 @@ class LeaseClusterTest {
 
     /** The time to live that was granted, or the error. */
     private String grant(SimCluster.Member member, long leaseId, long ttl) {
-        LeaseGrantRequestEncoder request = new LeaseGrantRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(1)
-                .sessionId(0)
-                .sequence(0)
-                .leaseId(leaseId)
-                .ttl(ttl);
-        UnsafeBuffer reply = ask(member, request.limit());
+        UnsafeBuffer reply = ask(member, codec.leaseGrant(leaseId, ttl).withId(1));
         return isError(reply)
                 ? error(reply)
                 : String.valueOf(new LeaseGrantReplyDecoder()
@@ -392,13 +368,7 @@ class LeaseClusterTest {
     }
 
     private String revoke(SimCluster.Member member, long leaseId) {
-        LeaseRevokeRequestEncoder request = new LeaseRevokeRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(1)
-                .sessionId(0)
-                .sequence(0)
-                .leaseId(leaseId);
-        UnsafeBuffer reply = ask(member, request.limit());
+        UnsafeBuffer reply = ask(member, codec.leaseRevoke(leaseId).withId(1));
         return isError(reply)
                 ? error(reply)
                 : String.valueOf(new LeaseRevokeReplyDecoder()
@@ -412,9 +382,7 @@ class LeaseClusterTest {
     }
 
     private void sendKeepAlive(SimCluster.Member member, long leaseId) {
-        LeaseKeepAliveRequestEncoder request = new LeaseKeepAliveRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, header).correlationId(1).leaseId(leaseId);
-        member.send(buffer, request.limit());
+        member.send(buffer, codec.leaseKeepAlive(leaseId).withId(1));
     }
 
     private long receiveKeepAlive(SimCluster.Member member) {
@@ -426,30 +394,14 @@ class LeaseClusterTest {
     }
 
     private long timeToLive(SimCluster.Member member, long leaseId) {
-        LeaseTimeToLiveRequestEncoder request = new LeaseTimeToLiveRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(1)
-                .leaseId(leaseId)
-                .flags()
-                .clear();
-        UnsafeBuffer reply = ask(member, request.limit());
+        UnsafeBuffer reply = ask(member, codec.leaseTimeToLive(leaseId, false).withId(1));
         return new LeaseTimeToLiveReplyDecoder()
                 .wrapAndApplyHeader(reply, 0, replyHeader)
                 .ttl();
     }
 
     private void put(SimCluster.Member member, String key, long leaseId) {
-        PutRequestEncoder request = new PutRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(1)
-                .sessionId(0)
-                .sequence(0)
-                .lease(leaseId)
-                .flags()
-                .clear();
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        request.putKey(bytes, 0, bytes.length).putValue(new byte[] {'v'}, 0, 1);
-        assertFalse(isError(ask(member, request.limit())));
+        assertFalse(isError(ask(member, codec.encode(Request.put(key, "v", leaseId), 1))));
     }
 
     private UnsafeBuffer ask(SimCluster.Member member, int length) {

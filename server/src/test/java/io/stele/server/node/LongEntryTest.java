@@ -5,16 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.request.MemberRequests;
-import io.stele.transport.codec.DeleteRangeRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 /** An entry that takes many election timeouts to apply does not trigger an election. */
@@ -96,16 +94,8 @@ final class LongEntryTest {
     }
 
     private static String deleteAll(SimCluster.Member member) {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        DeleteRangeRequestEncoder request = new DeleteRangeRequestEncoder();
-        request.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .correlationId(KEYS + 1)
-                .sessionId(0)
-                .sequence(0)
-                .flags()
-                .clear();
-        request.putKey(new byte[] {'k'}, 0, 1).putRangeEnd(new byte[] {'l'}, 0, 1);
-        return member.sendNow(buffer, request.limit());
+        RequestCodec codec = new RequestCodec();
+        return member.sendNow(codec.buffer(), codec.encode(Request.deleteRange("k", "l"), KEYS + 1));
     }
 
     /** Otherwise no member would serve any request for minutes. */

@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.AuthRequests;
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.request.MemberRequests;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.WatchCreateRequestEncoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Adding, promoting, updating and removing members. */
@@ -189,16 +188,8 @@ final class MembershipTest {
         assertEquals(refusal, learner.getNow("a", false));
         assertEquals(refusal, learner.putNow("a", "2"));
         assertEquals(refusal, learner.change(MemberRequests.ADD_LEARNER, 0, "http://m6:2380"));
-        WatchCreateRequestEncoder create = new WatchCreateRequestEncoder();
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        create.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .correlationId(1)
-                .watchId(1)
-                .startRevision(0)
-                .flags()
-                .clear();
-        create.putKey(new byte[0], 0, 0).putRangeEnd(new byte[1], 0, 1);
-        assertEquals(refusal, learner.sendNow(buffer, create.limit()));
+        DirectBuffer watch = AuthRequests.watch("", "\0");
+        assertEquals(refusal, learner.sendNow(watch, watch.capacity()));
     }
 
     /** A learner never campaigns, so only the missing heartbeats reveal the loss. */

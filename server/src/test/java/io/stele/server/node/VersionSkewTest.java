@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.DigestProbeDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -19,7 +18,7 @@ import io.stele.transport.peer.codec.SnapshotChunkDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Arrays;
 import java.util.List;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -211,15 +210,7 @@ final class VersionSkewTest {
     }
 
     private static String enableAuth(Member member) {
-        byte[] none = {};
-        AuthChangeRequestEncoder request = new AuthChangeRequestEncoder()
-                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
-                .change(AuthChange.ENABLE);
-        request.putName(none, 0, 0)
-                .putRole(none, 0, 0)
-                .putPasswordHash(none, 0, 0)
-                .putKey(none, 0, 0)
-                .putRangeEnd(none, 0, 0);
-        return member.sendNow(request.buffer(), request.limit());
+        DirectBuffer request = AuthRequests.change(AuthChange.ENABLE, "", "");
+        return member.sendNow(request, request.capacity());
     }
 }

@@ -1,8 +1,11 @@
 package io.stele.server.node.request;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.CancelRequestEncoder;
@@ -10,15 +13,12 @@ import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.RangeReplyDecoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +30,8 @@ final class RangeScansTest {
     private static final int PAIRS = 150;
     private static final int LISTS = 400;
 
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final RequestCodec codec = new RequestCodec();
+    private final MutableDirectBuffer buffer = codec.buffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final Long2LongHashMap pairs = new Long2LongHashMap(0);
     private final Long2LongHashMap errors = new Long2LongHashMap(0);
@@ -196,21 +197,7 @@ final class RangeScansTest {
     }
 
     private int encodeRange(long correlationId, byte[] key, byte[] end) {
-        RangeRequestEncoder range = new RangeRequestEncoder();
-        range.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(correlationId)
-                .revision(0)
-                .pairLimit(0)
-                .minModRevision(0)
-                .maxModRevision(0)
-                .minCreateRevision(0)
-                .maxCreateRevision(0)
-                .sortOrder(SortOrder.NONE)
-                .sortTarget(SortTarget.KEY)
-                .flags()
-                .clear();
-        range.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length);
-        return range.limit();
+        return codec.encode(Request.range(new String(key, ISO_8859_1), new String(end, ISO_8859_1)), correlationId);
     }
 
     private boolean readAll() {
