@@ -150,10 +150,6 @@ final class Cluster {
         return worked;
     }
 
-    void tick(long id) {
-        raft(id).tick();
-    }
-
     void tickAll() {
         for (TestMember member : members.values()) {
             if (member.isUp()) {

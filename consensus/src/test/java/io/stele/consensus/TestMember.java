@@ -80,10 +80,6 @@ final class TestMember {
         return log;
     }
 
-    long checkpointIndex() {
-        return checkpoint.logIndex();
-    }
-
     HardState hardState() {
         return hardState;
     }

@@ -105,10 +105,6 @@ public final class Membership {
         return contains(learners, memberId);
     }
 
-    boolean isLearnerNext(long memberId) {
-        return contains(learnersNext, memberId);
-    }
-
     /** Whether the member is part of this configuration at all. */
     public boolean contains(long memberId) {
         return isVoter(memberId) || isLearner(memberId);

@@ -112,10 +112,6 @@ public final class Coverage {
         return portCallCount;
     }
 
-    public long stepCount() {
-        return stepCount;
-    }
-
     public long simulatedNs() {
         return simulatedNs;
     }

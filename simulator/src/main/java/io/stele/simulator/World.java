@@ -86,10 +86,6 @@ public final class World {
         return node;
     }
 
-    boolean isUp() {
-        return node != null;
-    }
-
     /** Starts the node, with no fault except one from {@link #scheduleFault}. */
     public void boot() {
         boot(Injection.Target.ANY, 0, DiskFault.NONE);

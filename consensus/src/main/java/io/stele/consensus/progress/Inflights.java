@@ -24,14 +24,6 @@ public final class Inflights {
         return count == lastIndices.length || bytesInFlight >= bytesMax;
     }
 
-    public int count() {
-        return count;
-    }
-
-    public long bytesInFlight() {
-        return bytesInFlight;
-    }
-
     /** Records an append. The last one may exceed the byte limit, so that an entry of any length can be sent. */
     public void add(long lastIndex, long appendBytes) {
         assert !isFull() : "full";

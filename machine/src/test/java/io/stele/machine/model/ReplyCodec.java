@@ -22,7 +22,7 @@ import org.agrona.DirectBuffer;
 /** Decodes replies of the native protocol into {@link Reply}s. */
 public final class ReplyCodec extends ReplyDecoder<Reply, Reply.Pair> {
     private final MessageSequence sequence = new MessageSequence();
-    private boolean partial;
+
     private long correlationId;
 
     /** Decodes a reply that consists of one frame. */
@@ -34,11 +34,6 @@ public final class ReplyCodec extends ReplyDecoder<Reply, Reply.Pair> {
             throw new IllegalStateException("trailing bytes after the reply: message " + sequence.templateId());
         }
         return reply;
-    }
-
-    /** Whether more frames of the last decoded range follow. */
-    public boolean isPartial() {
-        return partial;
     }
 
     public long correlationId() {
@@ -54,11 +49,10 @@ public final class ReplyCodec extends ReplyDecoder<Reply, Reply.Pair> {
         int block = sequence.blockLength();
         int version = sequence.version();
         switch (sequence.templateId()) {
-            case PutReplyDecoder.TEMPLATE_ID, DeleteRangeReplyDecoder.TEMPLATE_ID, TxnReplyDecoder.TEMPLATE_ID -> {
-                return operation(sequence, sequence.templateId());
-            }
-            case RangeReplyDecoder.TEMPLATE_ID -> {
-                partial = ReplySplitter.isPartial(buffer, sequence.messageOffset());
+            case PutReplyDecoder.TEMPLATE_ID,
+                    RangeReplyDecoder.TEMPLATE_ID,
+                    DeleteRangeReplyDecoder.TEMPLATE_ID,
+                    TxnReplyDecoder.TEMPLATE_ID -> {
                 return operation(sequence, sequence.templateId());
             }
             case CompactReplyDecoder.TEMPLATE_ID -> {

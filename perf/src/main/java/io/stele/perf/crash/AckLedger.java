@@ -15,10 +15,6 @@ final class AckLedger {
         acknowledged = new AtomicLongArray(keyCount);
     }
 
-    int keyCount() {
-        return sent.length();
-    }
-
     /** The number to write next. */
     long onSend(int key) {
         return sent.incrementAndGet(key);

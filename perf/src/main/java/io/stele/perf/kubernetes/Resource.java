@@ -12,11 +12,6 @@ enum Resource {
         return object % EVENT_INTERVAL == EVENT_INTERVAL - 1 ? EVENTS : PODS;
     }
 
-    static int count(Resource resource, int objects) {
-        int events = objects / EVENT_INTERVAL;
-        return resource == EVENTS ? events : objects - events;
-    }
-
     String directory() {
         return this == PODS ? "pods/" : "events/";
     }

@@ -27,10 +27,6 @@ final class WriteLog {
         Arrays.fill(generations, DELETED);
     }
 
-    int objects() {
-        return objects;
-    }
-
     synchronized long revision(int object) {
         return revisions[object];
     }

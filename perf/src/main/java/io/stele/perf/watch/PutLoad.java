@@ -69,10 +69,6 @@ final class PutLoad {
         permits.release(IN_FLIGHT_MAX);
     }
 
-    long putCount() {
-        return nextPut;
-    }
-
     synchronized long failedCount() {
         return failed;
     }

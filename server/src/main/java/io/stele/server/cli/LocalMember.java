@@ -69,10 +69,6 @@ final class LocalMember {
         return ready.join();
     }
 
-    boolean isAlive() {
-        return process.isAlive();
-    }
-
     /** Sends SIGTERM. */
     void stop() {
         process.toHandle().destroy(); // Process.destroy() would close the pipe and lose the last log lines

@@ -35,10 +35,6 @@ public final class Session {
         connection = client;
     }
 
-    public boolean isConnected() {
-        return connection != null && !connection.isClosed();
-    }
-
     public int waitingCount() {
         return waiting.size();
     }

@@ -123,10 +123,6 @@ final class HeaderRing implements AutoCloseable {
         return salt;
     }
 
-    int count() {
-        return count;
-    }
-
     /** Copies the header of a record that has been synced. */
     void note(WalSegment segment, int offset) {
         if (WalDescriptor.kind(segment.buffer(), offset) == WalDescriptor.KIND_ENTRY) {

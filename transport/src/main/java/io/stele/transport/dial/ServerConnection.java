@@ -71,12 +71,6 @@ public final class ServerConnection implements Runnable {
         channel.eventLoop().schedule(task, delayNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Whether the caller is this connection's network thread. */
-    public boolean inNetworkThread() {
-        Channel current = channel;
-        return current != null && current.eventLoop().inEventLoop();
-    }
-
     /** False while the socket is full, because the server has not read earlier requests. */
     public boolean isWritable() {
         return channel.isWritable();

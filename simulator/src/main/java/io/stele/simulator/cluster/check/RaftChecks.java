@@ -57,11 +57,6 @@ public final class RaftChecks {
         this.coverage = coverage;
     }
 
-    /** Last log index that any leader has committed. */
-    public long committed() {
-        return committed;
-    }
-
     /** Receives the role changes and commits of a member's Raft instance. */
     public RaftTrace trace(SimMember member) {
         return new RaftTrace() {

@@ -51,10 +51,6 @@ public final class SingleWriterKey {
         return knowledge == Knowledge.ALL;
     }
 
-    public boolean exists() {
-        return value != null;
-    }
-
     public ExactlyOnceWrite write(ExactlyOnceWrite.Kind kind, byte[] newValue) {
         return new ExactlyOnceWrite(kind, key, newValue, version);
     }

@@ -72,10 +72,6 @@ public final class SimClient {
         return reason;
     }
 
-    public String reasonText() {
-        return reasonText;
-    }
-
     void flush() {
         if (!unflushed.isEmpty()) {
             received.addAll(unflushed);
