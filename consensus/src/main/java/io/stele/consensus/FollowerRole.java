@@ -61,7 +61,7 @@ final class FollowerRole {
             elapsed = 0;
             raft.campaign(false);
         } else if (raft.role() != Role.FOLLOWER && isFresh() && elapsed % config.heartbeatTicks() == 0) {
-            raft.resendReadRequests();
+            raft.resendVoteRequests();
         }
     }
 
@@ -130,7 +130,7 @@ final class FollowerRole {
         long last = accept(message.entries(), previous);
         matched = Math.max(matched, last);
         raft.commitTo(Math.min(message.commit(), matched));
-        raft.raiseVoteFloor().onAppend(message);
+        raft.voteFloor().onAppend(message);
         if (message.entryCount() == 0 && !message.flag() && acked == matched) {
             return; // the append only carries the commit index
         }
@@ -178,7 +178,7 @@ final class FollowerRole {
 
     private void reportLostEntries(Message reply) {
         if (raft.hasVoteFloor()) {
-            reply.round(Message.LOG_SHORTENED).commit(raft.raiseVoteFloor().token());
+            reply.round(Message.LOG_SHORTENED).commit(raft.voteFloor().token());
         }
     }
 
@@ -211,14 +211,14 @@ final class FollowerRole {
             return;
         }
         for (int i = 0; i < confirmed; i++) {
-            raft.confirmRead(reads.requestId(i), config.memberId(), message.logIndex());
+            raft.outbox().confirmRead(reads.requestId(i), config.memberId(), message.logIndex());
         }
         reads.removeOldest(confirmed);
     }
 
     private void dropReads(int dropped) {
         for (int i = 0; i < dropped; i++) {
-            raft.dropRead(reads.requestId(i));
+            raft.outbox().dropRead(reads.requestId(i));
         }
         if (dropped > 0) {
             reads.removeOldest(dropped);

@@ -63,7 +63,7 @@ final class LeaderRole {
 
     void end() {
         while (!reads.isEmpty()) {
-            raft.refuseRead(reads.requestId(), reads.reader());
+            raft.outbox().refuseRead(reads.requestId(), reads.reader());
             reads.removeFirst();
         }
         transfer.end();
@@ -91,7 +91,7 @@ final class LeaderRole {
 
     void requestRead(long requestId, long reader) {
         if (!reads.add(requestId, reader)) {
-            raft.refuseRead(requestId, reader);
+            raft.outbox().refuseRead(requestId, reader);
         }
     }
 
@@ -288,7 +288,7 @@ final class LeaderRole {
     private void confirmReads() {
         confirmedRound = Math.max(confirmedRound, progress.confirmedRound());
         while (reads.isConfirmed(confirmedRound)) {
-            raft.confirmRead(reads.requestId(), reads.reader(), reads.readIndex());
+            raft.outbox().confirmRead(reads.requestId(), reads.reader(), reads.readIndex());
             reads.removeFirst();
         }
     }

@@ -38,7 +38,7 @@ public final class Raft implements Leadership, Proposer {
     private final RaftConfig config;
     private final RaftLog log;
     private final RaftTrace trace;
-    private final Ready ready = new Ready();
+    private final Outbox outbox;
     private final ExpandableArrayBuffer changeBuffer = new ExpandableArrayBuffer();
     private final MembershipTracker membership;
     private final FollowerRole follower;
@@ -47,7 +47,6 @@ public final class Raft implements Leadership, Proposer {
     private final TermRules termRules;
     private final VoteFloor voteFloor;
 
-    private MessageList outbox = new MessageList();
     private Role role = Role.FOLLOWER;
     private ElectionPriority electionPriority = ElectionPriority.NORMAL;
     private long term;
@@ -61,12 +60,6 @@ public final class Raft implements Leadership, Proposer {
     private long predecessorId;
 
     private boolean readyTaken;
-
-    private long durableTerm;
-    private long durableVote;
-    private Role reportedRole;
-    private long reportedTerm;
-    private long reportedLeaderId;
 
     public Raft(RaftConfig config, LogReader log, HardState hardState, Membership membership) {
         this(config, log, StagingArea.NONE, hardState, membership, RaftTrace.NONE);
@@ -92,9 +85,9 @@ public final class Raft implements Leadership, Proposer {
         this.trace = trace;
         this.term = hardState.term();
         this.vote = hardState.vote();
-        this.durableTerm = term;
-        this.durableVote = vote;
+
         this.membership = new MembershipTracker(this, membership);
+        this.outbox = new Outbox(this, this.membership);
         if (this.log.lastTerm() > term) {
             throw new IllegalArgumentException(
                     "the log ends in term " + this.log.lastTerm() + ", the hard state knows only " + term);
@@ -126,9 +119,7 @@ public final class Raft implements Leadership, Proposer {
         assert !readyTaken;
         message.check(config.memberId());
         trace.onStep(config.memberId(), message);
-        if (message.isElectionMessage()) {
-            learnCommit(message);
-        }
+
         if (!termRules.admit(message)) {
             return;
         }
@@ -155,17 +146,6 @@ public final class Raft implements Leadership, Proposer {
                     predecessorId = message.from();
                 }
             }
-        }
-    }
-
-    /**
-     * Adopts the commit index of an election message, which is valid whatever the term. Otherwise a leader that removed
-     * itself could block elections for ever: its log is longer, so it rejects the remaining voter, which has not
-     * learned of the removal and still needs its vote.
-     */
-    private void learnCommit(Message message) {
-        if (role != Role.LEADER && log.matches(message.commit(), message.hint())) {
-            commitTo(message.commit());
         }
     }
 
@@ -245,7 +225,7 @@ public final class Raft implements Leadership, Proposer {
         if (role == Role.LEADER) {
             leader.requestRead(requestId, config.memberId());
         } else if (leaderId == 0 || !follower.requestRead(requestId)) {
-            dropRead(requestId);
+            outbox.dropRead(requestId);
         }
     }
 
@@ -411,16 +391,7 @@ public final class Raft implements Leadership, Proposer {
     // Out
 
     public boolean hasReady() {
-        return term != durableTerm
-                || vote != durableVote
-                || log.hasUnstable()
-                || outbox.count() > 0
-                || log.applicable(config.applyingEntriesMax()) > log.applying()
-                || !ready.readIds.isEmpty()
-                || !ready.droppedReads.isEmpty()
-                || membership.hasChanged()
-                || roleChanged()
-                || (role == Role.LEADER ? leader.wantsFlush() : follower.wantsFlush());
+        return outbox.hasWork() || (role == Role.LEADER ? leader.wantsFlush() : follower.wantsFlush());
     }
 
     /** The next batch of work. Only {@link #onApplied} may be called until {@link #advance()}. */
@@ -432,44 +403,14 @@ public final class Raft implements Leadership, Proposer {
             follower.flush();
         }
         readyTaken = true;
-        ready.hardStateChanged = term != durableTerm || vote != durableVote;
-        ready.term = term;
-        ready.vote = vote;
-        ready.snapshotIndex = log.pendingSnapshotIndex();
-        ready.snapshotTerm = log.pendingSnapshotTerm();
-        ready.truncateFrom = log.pendingTruncation();
-        ready.lostFrom = log.lostFrom();
-        ready.entries = log.unstableEntries();
-        ready.logEpoch = log.epoch();
-        MessageList filled = outbox;
-        outbox = ready.messages;
-        ready.messages = filled;
-        ready.committedFrom = log.applying() + 1;
-        ready.committedTo = Math.max(log.applying(), log.applicable(config.applyingEntriesMax()));
-        log.markApplyingTo(ready.committedTo);
-        ready.roleChanged = roleChanged();
-        reportedRole = role;
-        reportedTerm = term;
-        reportedLeaderId = leaderId;
-        ready.membershipChanged = membership.takeChanged();
-        for (int i = 0; i < filled.count(); i++) {
-            trace.onSend(filled.get(i));
-        }
-        return ready;
+        return outbox.take();
     }
 
     /** The batch is done: hard state synced, snapshot installed, entries appended, messages sent. */
     public void advance() {
         assert readyTaken;
         readyTaken = false;
-        ready.messages.clear();
-        ready.readIds.clear();
-        ready.readIndices.clear();
-        ready.droppedReads.clear();
-        log.onUnstableWritten();
-        durableTerm = ready.term;
-        durableVote = ready.vote;
-        if (ready.hardStateChanged && role == Role.CANDIDATE) {
+        if (outbox.advance() && role == Role.CANDIDATE) {
             candidate.onOwnVoteDurable();
         }
     }
@@ -536,7 +477,7 @@ public final class Raft implements Leadership, Proposer {
 
     /** The epoch of what the last batch has appended; see {@link #onDurable}. */
     public long logEpoch() {
-        return ready.logEpoch;
+        return outbox.logEpoch();
     }
 
     @Override
@@ -596,7 +537,11 @@ public final class Raft implements Leadership, Proposer {
         return electionPriority;
     }
 
-    VoteFloor raiseVoteFloor() {
+    Outbox outbox() {
+        return outbox;
+    }
+
+    VoteFloor voteFloor() {
         return voteFloor;
     }
 
@@ -632,7 +577,7 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    void resendReadRequests() {
+    void resendVoteRequests() {
         candidate.requestVotes();
     }
 
@@ -644,7 +589,7 @@ public final class Raft implements Leadership, Proposer {
     }
 
     void becomeLeader() {
-        assert durableTerm == term && durableVote == config.memberId() : "leads before its vote is durable";
+        assert outbox.isHardStateDurable() && vote == config.memberId() : "leads before its vote is durable";
         become(Role.LEADER, config.memberId());
         leader.begin();
         if (term == transferTerm && predecessorId != 0 && !membership().contains(predecessorId)) {
@@ -688,7 +633,7 @@ public final class Raft implements Leadership, Proposer {
     }
 
     Message send(MessageType type, long to, long messageTerm) {
-        return outbox.next().reset(type, config.memberId(), to, messageTerm);
+        return outbox.nextMessage().reset(type, config.memberId(), to, messageTerm);
     }
 
     void commitTo(long logIndex) {
@@ -697,27 +642,6 @@ public final class Raft implements Leadership, Proposer {
             trace.onCommit(config.memberId(), logIndex, term);
         }
         membership.activate();
-    }
-
-    void confirmRead(long requestId, long reader, long readIndex) {
-        if (reader == config.memberId()) {
-            ready.readIds.addLong(requestId);
-            ready.readIndices.addLong(readIndex);
-        } else {
-            send(MessageType.READ_REPLY, reader).log(readIndex, 0).round(requestId);
-        }
-    }
-
-    void refuseRead(long requestId, long reader) {
-        if (reader == config.memberId()) {
-            dropRead(requestId);
-        } else {
-            send(MessageType.READ_REPLY, reader).round(requestId).flag(true);
-        }
-    }
-
-    void dropRead(long requestId) {
-        ready.droppedReads.addLong(requestId);
     }
 
     void onMembership() {
@@ -730,9 +654,5 @@ public final class Raft implements Leadership, Proposer {
 
     boolean isDueToLeaveJoint() {
         return membership.isDueToLeave();
-    }
-
-    private boolean roleChanged() {
-        return role != reportedRole || term != reportedTerm || leaderId != reportedLeaderId;
     }
 }

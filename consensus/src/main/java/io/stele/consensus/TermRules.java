@@ -21,6 +21,9 @@ final class TermRules {
 
     /** Adopts a higher term; returns false if the message is to be dropped. */
     boolean admit(Message message) {
+        if (message.isElectionMessage()) {
+            learnCommit(message);
+        }
         if (message.term() > raft.term()) {
             return admitHigher(message);
         }
@@ -29,6 +32,17 @@ final class TermRules {
             return false;
         }
         return true;
+    }
+
+    /**
+     * Adopts the commit index of an election message, which is valid whatever the term. Otherwise a leader that removed
+     * itself could block elections for ever: its log is longer, so it rejects the remaining voter, which has not
+     * learned of the removal and still needs its vote.
+     */
+    private void learnCommit(Message message) {
+        if (raft.role() != Role.LEADER && raft.log().matches(message.commit(), message.hint())) {
+            raft.commitTo(message.commit());
+        }
     }
 
     private boolean admitHigher(Message message) {
@@ -69,7 +83,7 @@ final class TermRules {
                 || (preVote && message.term() > raft.term());
         boolean grants = free
                 && raft.log().isUpToDate(message.logIndex(), message.logTerm())
-                && raft.raiseVoteFloor().isSatisfiedBy(message.logIndex(), message.logTerm());
+                && raft.voteFloor().isSatisfiedBy(message.logIndex(), message.logTerm());
         if (grants && preVote && winsTieBreak(message)) {
             if (raft.role() == Role.FOLLOWER) {
                 raft.campaign(false);
