@@ -118,6 +118,16 @@ final class LeaderRole {
 
     // Time
 
+    void step(Message message) {
+        switch (message.type()) {
+            case APPEND_REPLY -> onAppendReply(message);
+            case HEARTBEAT_REPLY -> onHeartbeatReply(message);
+            case READ -> requestRead(message.round(), message.from());
+            case TRANSFER -> transferTo(message.hint());
+            default -> throw new IllegalStateException("not a message for the leader: " + message);
+        }
+    }
+
     void tick() {
         heartbeatElapsed++;
         checkElapsed++;

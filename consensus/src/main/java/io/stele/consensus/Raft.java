@@ -132,7 +132,11 @@ public final class Raft implements Leadership, Proposer {
             }
             case PRE_VOTE_REPLY, VOTE_REPLY -> stepAsCandidate(message);
             case APPEND, HEARTBEAT -> stepAsFollower(message);
-            case APPEND_REPLY, HEARTBEAT_REPLY, READ, TRANSFER -> stepAsLeader(message);
+            case APPEND_REPLY, HEARTBEAT_REPLY, READ, TRANSFER -> {
+                if (role == Role.LEADER) {
+                    leader.step(message);
+                }
+            }
             case READ_REPLY -> {
                 if (role == Role.FOLLOWER) {
                     follower.onReadReply(message);
@@ -167,19 +171,6 @@ public final class Raft implements Leadership, Proposer {
             follower.onAppend(message);
         } else {
             follower.onHeartbeat(message);
-        }
-    }
-
-    private void stepAsLeader(Message message) {
-        if (role != Role.LEADER) {
-            return;
-        }
-        switch (message.type()) {
-            case APPEND_REPLY -> leader.onAppendReply(message);
-            case HEARTBEAT_REPLY -> leader.onHeartbeatReply(message);
-            case READ -> leader.requestRead(message.round(), message.from());
-            case TRANSFER -> leader.transferTo(message.hint());
-            default -> throw new IllegalStateException("not a message for the leader: " + message);
         }
     }
 

@@ -16,7 +16,6 @@ public final class SimClient {
     private boolean isClosed;
     private Caller caller = Caller.ANONYMOUS;
     private GoodbyeReason reason;
-    private String reasonText;
 
     SimClient(SimClientLink link, long connectionId) {
         this.link = link;
@@ -82,6 +81,5 @@ public final class SimClient {
     void ended(GoodbyeReason why, String text) {
         isClosed = true;
         reason = why;
-        reasonText = text;
     }
 }
