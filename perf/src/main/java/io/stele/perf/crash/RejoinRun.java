@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ public final class RejoinRun {
     private static final long REJOIN_MAX_NS = TimeUnit.MINUTES.toNanos(10);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String INSTALLED = "installed the snapshot";
+    private static final int LOAD_IN_FLIGHT = 64;
     private static final String PREFIX = "state/";
 
     private final RejoinPlan plan;
@@ -43,36 +45,46 @@ public final class RejoinRun {
     public RejoinResult run(List<String> flags) throws IOException, InterruptedException {
         try (ProcessCluster cluster = ProcessCluster.start(directory, plan.members(), flags);
                 SteleClient client = connect(String.join(",", cluster.endpoints()))) {
-            PacedPuts puts = new PacedPuts(client, plan.putsPerSecond());
+
             byte[] bytes = new byte[plan.valueLength()];
             new Random(1).nextBytes(bytes);
             Bytes value = Bytes.of(bytes);
             progress.accept("loading " + plan.valuesBefore() + " values");
-            puts.load(PREFIX, 0, plan.valuesBefore(), value);
+            load(client, 0, plan.valuesBefore(), value);
             progress.accept("puts with all members");
-            Histogram whole = puts.until(phase());
+            Histogram whole = puts(client, phase());
             int away = follower(cluster, client);
             cluster.node(away).kill();
             progress.accept("member " + away + " is killed, and misses " + (plan.values() - plan.valuesBefore())
                     + " more of them");
-            puts.load(PREFIX, plan.valuesBefore(), plan.values(), value);
+            load(client, plan.valuesBefore(), plan.values(), value);
             progress.accept("puts with one member down");
-            Histogram without = puts.until(phase());
+            Histogram without = puts(client, phase());
             progress.accept("restarting the member");
             int leader = cluster.leader(client);
             long beginNs = System.nanoTime();
             CompletableFuture<Long> start = CompletableFuture.supplyAsync(() -> start(cluster, away, beginNs));
-            Histogram starting = puts.until(start);
+            Histogram starting = puts(client, start);
             progress.accept("the member is ready and is catching up");
             CompletableFuture<RejoinResult.Rejoined> back =
                     CompletableFuture.supplyAsync(() -> rejoin(cluster, client, away, leader, beginNs, start.join()));
-            Histogram receiving = puts.until(back);
+            Histogram receiving = puts(client, back);
             boolean isEqual = isEqual(cluster, client);
             long stateBytes = Files.size(cluster.dataDirectory(away).resolve("pages"));
             cluster.stop();
             return new RejoinResult(
                     whole, without, starting, receiving, back.join(), stateBytes, isBySnapshot(away), isEqual);
         }
+    }
+
+    private Histogram puts(SteleClient client, Future<?> over) throws InterruptedException {
+        Bytes value = Bytes.of("v".repeat(256));
+        return Pacing.paced(plan.putsPerSecond(), over, i -> client.kv().put(Bytes.of("paced/" + i % 1_000), value));
+    }
+
+    private static void load(SteleClient client, long from, long to, Bytes value) throws InterruptedException {
+        Pacing.pipeline(
+                LOAD_IN_FLIGHT, i -> from + i < to ? client.kv().put(Bytes.of(PREFIX + (from + i)), value) : null);
     }
 
     private static SteleClient connect(String endpoints) {

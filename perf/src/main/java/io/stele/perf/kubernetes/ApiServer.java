@@ -2,7 +2,6 @@ package io.stele.perf.kubernetes;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.CompactionResponse;
 import io.stele.gateway.etcdserverpb.Compare;
@@ -20,6 +19,7 @@ import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.GrpcAnswer;
 import java.util.concurrent.CompletableFuture;
 
 /** The requests that kube-apiserver sends to its store, and one for cleaning up. */
@@ -38,25 +38,6 @@ final class ApiServer implements AutoCloseable {
                 .disableRetry()
                 .build();
         kv = KVGrpc.newStub(channel);
-    }
-
-    private static final class Answer<T> extends CompletableFuture<T> implements StreamObserver<T> {
-        private T message;
-
-        @Override
-        public void onNext(T value) {
-            message = value;
-        }
-
-        @Override
-        public void onError(Throwable thrown) {
-            completeExceptionally(thrown);
-        }
-
-        @Override
-        public void onCompleted() {
-            complete(message);
-        }
     }
 
     WatchGrpc.WatchStub watch() {
@@ -85,9 +66,7 @@ final class ApiServer implements AutoCloseable {
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest.Builder request) {
-        Answer<TxnResponse> answer = new Answer<>();
-        kv.txn(request.build(), answer);
-        return answer;
+        return GrpcAnswer.of(kv::txn, request.build());
     }
 
     private static Compare unchangedSince(ByteString key, long revision) {
@@ -114,43 +93,37 @@ final class ApiServer implements AutoCloseable {
 
     /** {@code limit} and {@code revision}: 0 for none. */
     CompletableFuture<RangeResponse> list(ByteString from, ByteString end, long limit, long revision) {
-        Answer<RangeResponse> answer = new Answer<>();
-        kv.range(
+        return GrpcAnswer.of(
+                kv::range,
                 RangeRequest.newBuilder()
                         .setKey(from)
                         .setRangeEnd(end)
                         .setLimit(limit)
                         .setRevision(revision)
-                        .build(),
-                answer);
-        return answer;
+                        .build());
     }
 
     CompletableFuture<RangeResponse> count(ByteString from, ByteString end) {
-        Answer<RangeResponse> answer = new Answer<>();
-        kv.range(
+        return GrpcAnswer.of(
+                kv::range,
                 RangeRequest.newBuilder()
                         .setKey(from)
                         .setRangeEnd(end)
                         .setCountOnly(true)
-                        .build(),
-                answer);
-        return answer;
+                        .build());
     }
 
     /** kube-apiserver does not send this request. */
     CompletableFuture<DeleteRangeResponse> deleteAll(ByteString from, ByteString end) {
-        Answer<DeleteRangeResponse> answer = new Answer<>();
-        kv.deleteRange(
-                DeleteRangeRequest.newBuilder().setKey(from).setRangeEnd(end).build(), answer);
-        return answer;
+        return GrpcAnswer.of(
+                kv::deleteRange,
+                DeleteRangeRequest.newBuilder().setKey(from).setRangeEnd(end).build());
     }
 
     CompletableFuture<LeaseGrantResponse> grant(long seconds) {
-        Answer<LeaseGrantResponse> answer = new Answer<>();
-        LeaseGrpc.newStub(channel)
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build(), answer);
-        return answer;
+        return GrpcAnswer.of(
+                LeaseGrpc.newStub(channel)::leaseGrant,
+                LeaseGrantRequest.newBuilder().setTTL(seconds).build());
     }
 
     /** API servers use this key to agree on which of them compacts, and to which revision. */
@@ -168,9 +141,9 @@ final class ApiServer implements AutoCloseable {
     }
 
     CompletableFuture<CompactionResponse> compact(long revision) {
-        Answer<CompactionResponse> answer = new Answer<>();
-        kv.compact(CompactionRequest.newBuilder().setRevision(revision).build(), answer);
-        return answer;
+        return GrpcAnswer.of(
+                kv::compact,
+                CompactionRequest.newBuilder().setRevision(revision).build());
     }
 
     @Override

@@ -10,8 +10,8 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.GrpcAnswer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** Objects under one prefix in etcd, where a label query lists them all and filters in the client. */
@@ -35,23 +35,13 @@ final class EtcdObjects implements AutoCloseable {
     }
 
     CompletableFuture<?> put(int object) {
-        var sent = KVGrpc.newFutureStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .put(PutRequest.newBuilder()
+        var kv = KVGrpc.newStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return GrpcAnswer.of(
+                kv::put,
+                PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(LabelledObjects.key(prefix, object)))
                         .setValue(UnsafeByteOperations.unsafeWrap(objects.value(object)))
                         .build());
-        CompletableFuture<Object> done = new CompletableFuture<>();
-        sent.addListener(
-                () -> {
-                    try {
-                        done.complete(sent.get());
-                    } catch (ExecutionException | InterruptedException e) {
-                        done.completeExceptionally(e);
-                    }
-                },
-                Runnable::run);
-        return done;
     }
 
     /** Counts the objects of an app. It compares the label's bytes and parses nothing, which favours etcd. */

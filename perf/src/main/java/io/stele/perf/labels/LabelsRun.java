@@ -8,16 +8,20 @@ import io.stele.client.IndexStatus;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Pacing;
 import io.stele.perf.report.Figures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import org.HdrHistogram.Histogram;
 
 /** Measures label queries on two Stele nodes of different size against etcd, and what an index costs a put. */
 public final class LabelsRun {
+    private static final int IN_FLIGHT = 256;
     private static final String INDEX = "objects";
     private static final String INDEXED = "objects/";
     private static final String UNINDEXED = "other/";
@@ -51,7 +55,7 @@ public final class LabelsRun {
             long startNs = System.nanoTime();
             createIndex(small, plan.objects());
             figures.accept("build the index of " + Figures.count(plan.objects()), since(startNs));
-            PipelinedPuts.run(0, plan.objects(), etcd::put);
+            putAll(0, plan.objects(), etcd::put);
 
             measureQueries(small, large, etcd);
             HeapSamples.Peak peak = heap.peak();
@@ -103,7 +107,7 @@ public final class LabelsRun {
     }
 
     private double put(SteleClient client, String prefix, int from, int count) throws InterruptedException {
-        return PipelinedPuts.run(
+        return putAll(
                 from,
                 count,
                 object -> client.kv()
@@ -185,5 +189,13 @@ public final class LabelsRun {
                 .sorted()
                 .toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+
+    /** Writes a run of numbered objects, and returns the puts per second. */
+    private static double putAll(int from, int count, IntFunction<CompletableFuture<?>> put)
+            throws InterruptedException {
+        long startNs = System.nanoTime();
+        Pacing.pipeline(IN_FLIGHT, number -> number < count ? put.apply(from + (int) number) : null);
+        return count * 1e9 / (System.nanoTime() - startNs);
     }
 }

@@ -12,13 +12,13 @@ import io.stele.gateway.etcdserverpb.LeaseKeepAliveRequest;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveResponse;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
-import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.GrpcAnswer;
 import io.stele.perf.load.Reason;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -63,25 +63,20 @@ final class EtcdLeaseLink implements LeaseLink {
 
     @Override
     public CompletableFuture<Long> grant(int number, long ttl) {
-        CompletableFuture<Long> result = new CompletableFuture<>();
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
                 .setID(FIRST_ID + number)
                 .setTTL(ttl)
                 .build();
-        Consumer<LeaseGrantResponse> granted = response -> result.complete(response.getTTL());
-        LeaseGrpc.newStub(channel).leaseGrant(request, new Told<>(granted, result::completeExceptionally));
-        return result;
+        return GrpcAnswer.of(LeaseGrpc.newStub(channel)::leaseGrant, request).thenApply(LeaseGrantResponse::getTTL);
     }
 
     @Override
     public CompletableFuture<Void> attach(int number) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
         PutRequest request = PutRequest.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(LeaseLink.key(number)))
                 .setLease(FIRST_ID + number)
                 .build();
-        KVGrpc.newStub(channel).put(request, new Told<>(put -> result.complete(null), result::completeExceptionally));
-        return result;
+        return GrpcAnswer.of(KVGrpc.newStub(channel)::put, request).thenApply(put -> null);
     }
 
     @Override
@@ -108,14 +103,11 @@ final class EtcdLeaseLink implements LeaseLink {
 
     @Override
     public CompletableFuture<Long> term() {
-        CompletableFuture<Long> result = new CompletableFuture<>();
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(PREFIX))
                 .build();
-        Consumer<RangeResponse> answered =
-                response -> result.complete(response.getHeader().getRaftTerm());
-        KVGrpc.newStub(channel).range(request, new Told<>(answered, result::completeExceptionally));
-        return result;
+        return GrpcAnswer.of(KVGrpc.newStub(channel)::range, request)
+                .thenApply(range -> range.getHeader().getRaftTerm());
     }
 
     @Override

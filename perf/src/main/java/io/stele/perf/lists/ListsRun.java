@@ -9,15 +9,14 @@ import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.grpc.stub.StreamObserver;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
-import io.stele.gateway.etcdserverpb.PutResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.Reason;
+import io.stele.perf.load.GrpcAnswer;
+import io.stele.perf.load.Pacing;
 import io.stele.perf.platform.ServerMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,18 +25,14 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Measures concurrent large lists, and the latency of puts beside them. */
 public final class ListsRun {
     private static final int LOAD_IN_FLIGHT = 64;
-    private static final int PUTS_IN_FLIGHT = 100_000;
     private static final int WINDOW = 1 << 20;
     private static final long LATENCY_MAX_NS = TimeUnit.HOURS.toNanos(1);
 
@@ -149,21 +144,9 @@ public final class ListsRun {
         }
         byte[] value = new byte[plan.valueLength()];
         new Random(1).nextBytes(value);
-        Semaphore permits = new Semaphore(LOAD_IN_FLIGHT);
-        AtomicReference<Throwable> failure = new AtomicReference<>();
-        for (int i = 0; i < plan.keys(); i++) {
-            permits.acquire();
-            put(kv, plan.prefix() + String.format(Locale.ROOT, "%08d", i), value, thrown -> {
-                if (thrown != null) {
-                    failure.compareAndSet(null, thrown);
-                }
-                permits.release();
-            });
-        }
-        permits.acquire(LOAD_IN_FLIGHT);
-        if (failure.get() != null) {
-            throw new BenchException("cannot load: " + Reason.of(failure.get()), failure.get());
-        }
+        Pacing.pipeline(
+                LOAD_IN_FLIGHT,
+                i -> i < plan.keys() ? put(kv, plan.prefix() + String.format(Locale.ROOT, "%08d", i), value) : null);
     }
 
     /** One list on its own gives the expected length. */
@@ -177,56 +160,16 @@ public final class ListsRun {
         return length;
     }
 
-    /**
-     * Puts at a fixed rate until told to stop, then waits for the responses. Latency counts from when a put was due.
-     */
     private Histogram puts(KVGrpc.KVStub kv, CompletableFuture<Void> over) throws InterruptedException {
-        ConcurrentHistogram times = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
-        AtomicReference<Throwable> failure = new AtomicReference<>();
-        Semaphore permits = new Semaphore(PUTS_IN_FLIGHT);
-        long intervalNs = TimeUnit.SECONDS.toNanos(1) / plan.putsPerSecond();
-        long beginNs = System.nanoTime();
         byte[] value = new byte[256];
-        for (long i = 0; !over.isDone() && failure.get() == null; i++) {
-            long dueNs = beginNs + i * intervalNs;
-            for (long nowNs = System.nanoTime(); nowNs < dueNs; nowNs = System.nanoTime()) {
-                LockSupport.parkNanos(dueNs - nowNs);
-            }
-            permits.acquire();
-            put(kv, "beside-lists/" + i % 1_000, value, thrown -> {
-                if (thrown == null) {
-                    times.recordValue(System.nanoTime() - dueNs);
-                } else {
-                    failure.compareAndSet(null, thrown);
-                }
-                permits.release();
-            });
-        }
-        permits.acquire(PUTS_IN_FLIGHT); // the slowest puts are those that the lists delayed to the end
-        if (failure.get() != null) {
-            throw new BenchException("a put failed: " + Reason.of(failure.get()), failure.get());
-        }
-        return times;
+        return Pacing.paced(plan.putsPerSecond(), over, i -> put(kv, "beside-lists/" + i % 1_000, value));
     }
 
-    private static void put(KVGrpc.KVStub kv, String key, byte[] value, Consumer<Throwable> end) {
+    private static CompletableFuture<?> put(KVGrpc.KVStub kv, String key, byte[] value) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(UnsafeByteOperations.unsafeWrap(value))
                 .build();
-        kv.put(put, new StreamObserver<PutResponse>() {
-            @Override
-            public void onNext(PutResponse response) {}
-
-            @Override
-            public void onError(Throwable thrown) {
-                end.accept(thrown);
-            }
-
-            @Override
-            public void onCompleted() {
-                end.accept(null);
-            }
-        });
+        return GrpcAnswer.of(kv::put, put);
     }
 }

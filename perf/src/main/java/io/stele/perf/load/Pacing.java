@@ -1,13 +1,19 @@
 package io.stele.perf.load;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
 /** How load is issued: at set times, or with a bound on the requests in flight. */
 public final class Pacing {
+    private static final int PACED_IN_FLIGHT_MAX = 100_000;
+
     private Pacing() {}
 
     /** Sleeps and never spins, because the servers may need this core. */
@@ -37,5 +43,21 @@ public final class Pacing {
         if (error.get() != null) {
             throw new BenchException("a put failed: " + Reason.of(error.get()), error.get());
         }
+    }
+
+    /** Puts at a fixed rate until {@code over} completes. Latency counts from when a put was due. */
+    public static Histogram paced(int putsPerSecond, Future<?> over, LongFunction<CompletableFuture<?>> put)
+            throws InterruptedException {
+        Histogram times = new ConcurrentHistogram(1_000, TimeUnit.HOURS.toNanos(1), 3);
+        long beginNs = System.nanoTime();
+        pipeline(PACED_IN_FLIGHT_MAX, number -> {
+            long dueNs = beginNs + number * (TimeUnit.SECONDS.toNanos(1) / putsPerSecond);
+            if (over.isDone()) {
+                return null;
+            }
+            waitUntil(dueNs);
+            return put.apply(number).thenRun(() -> times.recordValue(System.nanoTime() - dueNs));
+        });
+        return times.copy();
     }
 }
