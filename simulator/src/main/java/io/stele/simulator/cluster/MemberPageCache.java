@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 /** Evicts one member's pages, and stands in for its reader threads: their reads end late, in any order, or fail. */
 final class MemberPageCache {
     private static final long READ_NS = SimTime.MS_NS;
+    private static final long HOLD_NS = 10 * SimTime.MS_NS;
     private static final int EVICTIONS_PER_FAILURE = 8;
 
     private record Read(long dueNs, long number, Runnable task) {}
@@ -97,8 +98,8 @@ final class MemberPageCache {
         if (!member.isUp() || reads.isEmpty()) {
             return;
         }
-        if (member.isStalled()) {
-            world.scheduler.set(readSlot, nowNs + READ_NS);
+        if (member.isStalled() || isHeldForSnapshot()) {
+            world.scheduler.set(readSlot, nowNs + HOLD_NS);
             return;
         }
         while (!reads.isEmpty() && reads.peek().dueNs <= nowNs) {
@@ -108,5 +109,10 @@ final class MemberPageCache {
         if (!reads.isEmpty()) {
             world.scheduler.set(readSlot, reads.peek().dueNs);
         }
+    }
+
+    /** Reads stay parked while the member lacks committed entries, so that a snapshot may find them there. */
+    private boolean isHeldForSnapshot() {
+        return parkedCount > 0 && !world.isFaultPhaseOver && member.node().log().lastIndex() < world.prefix.lastIndex();
     }
 }

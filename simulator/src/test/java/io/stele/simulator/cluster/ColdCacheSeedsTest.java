@@ -18,6 +18,7 @@ final class ColdCacheSeedsTest {
             Sometimes.READ_PARKED,
             Sometimes.READER_FAILED,
             Sometimes.PARKED_ACROSS_COMPACTION,
+            Sometimes.PARKED_ACROSS_SNAPSHOT,
             Sometimes.PARKED_ACROSS_PERMISSION_CHANGE);
 
     @Test

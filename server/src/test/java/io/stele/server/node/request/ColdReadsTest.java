@@ -26,6 +26,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests for uncached data, on members whose disk reads end only when the test lets them. */
@@ -130,6 +131,31 @@ final class ColdReadsTest {
         assertFalse(reads.isEmpty());
         endReadsUntil(() -> leader.node.machine().appliedIndex() > applied);
         assertEquals("ok", leader.answer());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldEndAParkedReadWhenASnapshotReplacesTheState() {
+        leader.node.readers(Runnable::run);
+        SimCluster.Member late = cluster.follower();
+        cluster.rounds(20);
+        late.stop();
+        long lastIndex = leader.node.log().lastIndex();
+        for (int i = 0; leader.node.log().firstIndex() <= lastIndex + 1; i++) {
+            assertEquals("ok", leader.putNow("more" + i, VALUE));
+        }
+        late.start();
+        late.node.readers(reads::add);
+        late.disk.evict(1, 1);
+
+        late.get(1, "key5", true);
+        cluster.until("parked", () -> late.node.nodeAgent().parkedReadCount() == 1);
+
+        assertEquals(ApiError.LEADER_CHANGED.text(), late.answer());
+        assertTrue(late.node.machine().installedIndex() > lastIndex);
+        reads.forEach(Runnable::run); // of the file that was replaced
+        late.node.readers(Runnable::run);
+        assertEquals(VALUE, late.getNow("key5", true));
     }
 
     private void evict(SimCluster.Member member) {
