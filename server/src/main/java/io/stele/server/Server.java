@@ -310,6 +310,9 @@ public final class Server implements AutoCloseable {
         Server open() {
             boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
             Node node = openNode(dedicated);
+            if (warmUpTimeoutNs > 0 && !node.others().isEmpty()) {
+                link.closeClientPorts(); // the cluster may have grown since its flags were written
+            }
             warmUp = new WarmUp(config, node, warmUpTimeoutNs, link::reopenClientPorts, Server::launchScratch);
             return new Server(
                     this,
@@ -396,7 +399,7 @@ public final class Server implements AutoCloseable {
             NodeSleep sleep = new NodeSleep(context, config.ioThreads(), yieldNs, sleepNsMax, peers.sockets());
             idle = sleep.idle();
             link = sleep.link();
-            if (warmUpTimeoutNs > 0 || isScratch) {
+            if ((warmUpTimeoutNs > 0 && !listeners.listensEarly()) || isScratch) {
                 link.closeClientPorts(); // opening them first has shown that they are free
             }
             listeners.start(link, identity.clusterId(), identity.memberId());

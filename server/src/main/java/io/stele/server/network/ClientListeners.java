@@ -14,6 +14,7 @@ import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEnd;
 import io.stele.transport.frontend.FrontEndContext;
 import io.stele.transport.tls.TlsContext;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,8 +50,20 @@ public final class ClientListeners implements AutoCloseable {
     public ClientListeners(ServerConfig config, ServerTls tls) {
         this.config = config;
         this.tls = tls;
+        if (listensEarly()) {
+            for (ListenUrl url : config.listenClientUrls()) {
+                if (url.socketAddress() instanceof InetSocketAddress address && url.port() != 0) {
+                    context.listenEarly(address);
+                }
+            }
+        }
         ServiceLoader.load(FrontEnd.class).forEach(frontEnds::add);
         frontEnds.forEach(FrontEnd::preload);
+    }
+
+    /** Whether the client ports listen during recovery. Clients of a cluster should move on to another member. */
+    public boolean listensEarly() {
+        return !config.cluster().hasPeers() && !config.cluster().existing();
     }
 
     /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
@@ -112,6 +125,7 @@ public final class ClientListeners implements AutoCloseable {
     /** Closes the front ends. The sockets belong to the link. */
     @Override
     public void close() {
+        context.closeEarlySockets();
         CloseHelper.closeAll(frontEnds);
     }
 

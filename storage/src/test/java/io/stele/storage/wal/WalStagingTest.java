@@ -2,6 +2,7 @@ package io.stele.storage.wal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +26,8 @@ final class WalStagingTest {
 
     private final WalContext context =
             new WalContext().segmentLength(4096).freshBytes(0).salt(7);
-    private final FileStore store = new SimDisk().mount();
+    private final SimDisk disk = new SimDisk();
+    private final FileStore store = disk.mount();
     private final EntryView view = new EntryView();
     private final Random random = new Random(1);
     private Wal wal = Wal.open(store, context);
@@ -95,6 +97,23 @@ final class WalStagingTest {
         wal.clearStaged();
         assertThrows(IllegalArgumentException.class, () -> append(1, third));
         assertEntries(List.of(second.bytes));
+    }
+
+    @Test
+    void shouldAskEntriesToWaitForTheNextSegmentUnlessTheDiskIsFull() {
+        while (wal.canAppend(100)) {
+            append(1, accept(100));
+            wal.clearStaged();
+        }
+        assertTrue(wal.awaitsSegment());
+        disk.quota(disk.usedBytes());
+        wal.doWork();
+        assertFalse(wal.awaitsSegment());
+        assertFalse(wal.canAppend(100));
+        disk.quota(Long.MAX_VALUE);
+        wal.doWork();
+        assertFalse(wal.awaitsSegment());
+        assertTrue(wal.canAppend(100));
     }
 
     private Payload accept(int length) {

@@ -1,12 +1,16 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.transport.platform.EarlySocket;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
 
 /** The settings of a {@link NettyClientLink}, which {@link #conclude} validates. */
 public final class ClientLinkContext {
@@ -26,6 +30,7 @@ public final class ClientLinkContext {
 
     private static final int RING_CAPACITY_MAX = 16 * 1024 * 1024;
 
+    final Map<SocketAddress, EarlySocket> earlySockets = new HashMap<>();
     final List<ListenPoint> listenPoints = new ArrayList<>();
     final List<PortProtocol> protocols = new ArrayList<>();
     Runnable wakeup = () -> {};
@@ -70,6 +75,19 @@ public final class ClientLinkContext {
             SocketAddress value, PortUse use, List<PortProtocol> served, PortSecurity security) {
         listenPoints.add(new ListenPoint(value, use, List.copyOf(served), security));
         return this;
+    }
+
+    /**
+     * Begins to listen on a TCP address before the link exists, which then takes the socket over with the connections
+     * that wait there. Call {@link #closeEarlySockets} if no link is made.
+     */
+    public void listenEarly(InetSocketAddress address) {
+        earlySockets.computeIfAbsent(address, key -> EarlySocket.listen(address, Listener.BACKLOG));
+    }
+
+    /** Closes the sockets of {@link #listenEarly} that no link has taken over. */
+    public void closeEarlySockets() {
+        CloseHelper.closeAll(earlySockets.values());
     }
 
     /** Adds a protocol for the addresses that were given without protocols. */

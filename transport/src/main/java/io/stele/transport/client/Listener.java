@@ -2,15 +2,18 @@ package io.stele.transport.client;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.platform.EarlySocket;
 import io.stele.transport.socket.NetworkThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +32,7 @@ import jdk.net.ExtendedSocketOptions;
 /** One listening socket. It closes excess connections as it accepts them, so they cannot use up file descriptors. */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of a write or a close arrives as an event
 final class Listener extends ChannelInboundHandlerAdapter {
-    private static final int BACKLOG = 1024;
+    static final int BACKLOG = 1024;
     private static final int KEEPALIVE_IDLE_SECONDS = 30;
     private static final int KEEPALIVE_INTERVAL_SECONDS = 15;
     private static final long ACCEPT_PAUSE_MS = 200;
@@ -57,7 +60,6 @@ final class Listener extends ChannelInboundHandlerAdapter {
         SocketAddress address = point.address();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(threads.group(), children)
-                .channel(threads.serverChannelType(address))
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .handler(new Listener(link, limit))
                 .childHandler(new ChannelInitializer<>() {
@@ -78,8 +80,15 @@ final class Listener extends ChannelInboundHandlerAdapter {
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
                 probeSilentClients(bootstrap, threads.isEpoll());
             }
-            ChannelFuture bound = bootstrap.bind(threads.nettyAddress(address)).awaitUninterruptibly();
-            if (!bound.isSuccess()) {
+            EarlySocket early = link.earlySocket(point);
+            ChannelFuture bound;
+            if (early == null) {
+                bound = bootstrap.channel(threads.serverChannelType(address)).bind(threads.nettyAddress(address));
+            } else {
+                ChannelFactory<ServerChannel> adopting = () -> early.handOver(threads.isEpoll());
+                bound = bootstrap.channelFactory(adopting).register();
+            }
+            if (!bound.awaitUninterruptibly().isSuccess()) {
                 throw new IOException(bound.cause().getMessage(), bound.cause());
             }
             return bound.channel();

@@ -10,6 +10,7 @@ import io.netty.channel.ManualIoEventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.platform.EarlySocket;
 import io.stele.transport.platform.SocketWatch;
 import io.stele.transport.socket.FrameDescriptor;
 import io.stele.transport.socket.NetworkThreads;
@@ -555,6 +556,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     Ingress ingress() {
         return ingress;
+    }
+
+    /** Null unless the address has a socket that is waiting to be taken over. */
+    EarlySocket earlySocket(ListenPoint point) {
+        return context.earlySockets.remove(point.address());
     }
 
     ConnectionLimit limit(ListenPoint point) {
