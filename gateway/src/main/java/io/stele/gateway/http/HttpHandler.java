@@ -233,18 +233,18 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         current = sink;
         String timeout = headers.get(Timeout.HEADER);
         if (timeout != null && !Timeout.isValid(timeout)) {
-            sink.fail(Status.INVALID_ARGUMENT.withDescription("invalid grpc-timeout: " + timeout));
+            sink.refuse(Status.INVALID_ARGUMENT.withDescription("invalid grpc-timeout: " + timeout));
             return;
         }
         if (refusal(request) != null) {
-            sink.fail(refusal(request));
+            sink.refuse(refusal(request));
             return;
         }
         Json.Parsed<Q> parsed;
         try {
             parsed = Json.requests(method, request.content());
         } catch (InvalidProtocolBufferException e) {
-            sink.fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+            sink.refuse(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
             return;
         }
         Requests<Q> requests = method.opener().apply(sink);

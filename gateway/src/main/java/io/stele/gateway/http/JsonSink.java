@@ -212,15 +212,24 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
 
     @Override
     public void fail(Status status) {
+        fail(status, isStream);
+    }
+
+    /** Fails a call that has not begun. As in etcd, only the errors of a running stream are wrapped. */
+    void refuse(Status status) {
+        fail(status, false);
+    }
+
+    private void fail(Status status, boolean isWrapped) {
         if (isOver) {
             return;
         }
         over(status.getCode());
+        String body = isWrapped ? "{\"error\":" + call.failure(status) + "}\n" : call.failure(status);
         if (!hasBegun) {
-            HttpReplies.send(
-                    channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, call.failure(status));
+            HttpReplies.send(channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, body);
         } else if (isStream) {
-            line(WireMessage.json("{\"error\":" + call.failure(status) + "}\n"));
+            line(WireMessage.json(body));
         }
         output.then(this::finish);
     }

@@ -1,0 +1,2 @@
+/** Compares every RPC, with and without a quorum, with etcd's recorded responses. */
+package io.stele.systemtests.differential;
