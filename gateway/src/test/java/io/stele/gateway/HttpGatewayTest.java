@@ -136,7 +136,7 @@ class HttpGatewayTest {
     void shouldExplainInvalidRequests() throws Exception {
         HttpResponse<String> noKey = post("/v3/kv/range", "{}");
         assertEquals(400, noKey.statusCode());
-        assertEquals("{\"code\":3,\"message\":\"etcdserver: key is not provided\",\"details\":[]}", noKey.body());
+        assertEquals("{\"code\":3,\"message\":\"etcdserver: key is not provided\"}", noKey.body());
         assertEquals(400, post("/v3/kv/range", "{\"key\":\"Zm9").statusCode());
         assertEquals(400, post("/v3/kv/range", "{\"key\":\"***\"}").statusCode());
         assertEquals(400, post("/v3/kv/range", "[1,2]").statusCode());
@@ -187,12 +187,10 @@ class HttpGatewayTest {
         assertEquals(
                 200, withTimeout("/v3/kv/range", "{\"key\":\"Zm9v\"}", "5S").statusCode());
         HttpResponse<String> late = withTimeout("/v3/watch", "{\"create_request\":{\"key\":\"Zm9v\"}}", "50m");
-        assertTrue(
-                late.body().contains("{\"code\":4,\"message\":\"context deadline exceeded\",\"details\":[]}"),
-                late.body());
+        assertTrue(late.body().contains("{\"code\":4,\"message\":\"context deadline exceeded\"}"), late.body());
         HttpResponse<String> wrong = withTimeout("/v3/kv/range", "{\"key\":\"Zm9v\"}", "soon");
         assertEquals(400, wrong.statusCode());
-        assertEquals("{\"code\":3,\"message\":\"invalid grpc-timeout: soon\",\"details\":[]}", wrong.body());
+        assertEquals("{\"code\":3,\"message\":\"invalid grpc-timeout: soon\"}", wrong.body());
     }
 
     private HttpResponse<String> withTimeout(String path, String body, String timeout) throws Exception {

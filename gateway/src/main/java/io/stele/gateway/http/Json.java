@@ -130,7 +130,7 @@ final class Json {
     /** An error body in the format of etcd's JSON gateway. */
     static String failure(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
-        return "{\"code\":" + status.getCode().value() + ",\"message\":" + quoted(text) + ",\"details\":[]}";
+        return "{\"code\":" + status.getCode().value() + ",\"message\":" + quoted(text) + "}";
     }
 
     static String quoted(String text) {
