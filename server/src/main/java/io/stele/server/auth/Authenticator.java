@@ -39,7 +39,7 @@ public final class Authenticator {
         passwords = new PasswordChecks(workers, nowNs);
         tokens = config.jwt() == null
                 ? new SimpleTokens(host, workers, config.tokenTtlNs(), nowNs)
-                : new JwtTokens(config.jwt(), workers, clock, nowNs);
+                : new JwtTokens(config.jwt(), host, workers, clock, nowNs);
         decoyHash = (bcryptCost < 10 ? "$2a$0" : "$2a$") + bcryptCost + "$" + ".".repeat(SALT_AND_HASH_LENGTH);
     }
 

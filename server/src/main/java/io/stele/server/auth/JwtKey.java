@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /** One key of {@code --auth-token jwt}: signs and verifies etcd's claims, with the configured algorithm only. */
 final class JwtKey {
+    private static final String CREDENTIAL_CLAIM = "stele_credential";
     private static final Logger LOG = LoggerFactory.getLogger(JwtKey.class);
     private static final int SECRET_LENGTH_ADVISED = 32;
     private static final int SECRET_LENGTH_PADDED = 64;
@@ -66,7 +67,7 @@ final class JwtKey {
             if (!key.verifier.supportedJWSAlgorithms().contains(algorithm)) {
                 throw new GeneralSecurityException("the key's type or curve does not fit the sign-method");
             }
-            if (key.canSign() && key.verify(key.sign("self-test", 1, 0)) == null) {
+            if (key.canSign() && key.verify(key.sign("self-test", 1, null, 0)) == null) {
                 throw new GeneralSecurityException("pub-key does not match priv-key");
             }
             return key;
@@ -85,12 +86,14 @@ final class JwtKey {
         return signer != null;
     }
 
-    String sign(String user, long authRevision, long expiresSeconds) {
+    /** {@code credential}: null for none. */
+    String sign(String user, long authRevision, String credential, long expiresSeconds) {
         SignedJWT token = new SignedJWT(
                 new JWSHeader.Builder(algorithm).type(JOSEObjectType.JWT).build(),
                 new JWTClaimsSet.Builder()
                         .claim("username", user)
                         .claim("revision", authRevision)
+                        .claim(CREDENTIAL_CLAIM, credential)
                         .claim("exp", expiresSeconds)
                         .build());
         try {
@@ -121,6 +124,7 @@ final class JwtKey {
             }
             return new Claims(
                     new Principal(Principal.Kind.JWT_USER, user, revision),
+                    claims.getStringClaim(CREDENTIAL_CLAIM),
                     millis(claims.getNotBeforeTime(), Long.MIN_VALUE),
                     millis(claims.getExpirationTime(), Long.MAX_VALUE));
         } catch (ParseException | JOSEException | RuntimeException e) { // Nimbus throws unchecked ones on odd headers
@@ -174,6 +178,6 @@ final class JwtKey {
         throw new GeneralSecurityException("unsupported key type " + key.getAlgorithm());
     }
 
-    /** A verified token: its principal, and the time of day between which it is valid. */
-    record Claims(Principal principal, long notBeforeMs, long expiresMs) {}
+    /** A verified token: its principal, its credential or null, and the time of day between which it is valid. */
+    record Claims(Principal principal, String credential, long notBeforeMs, long expiresMs) {}
 }

@@ -1,10 +1,17 @@
 package io.stele.server.auth;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.machine.auth.AuthTable;
 import io.stele.machine.auth.Principal;
+import io.stele.machine.record.AuthRecord;
 import io.stele.server.config.AuthConfig;
 import io.stele.transport.ApiError;
 import io.stele.transport.tls.WatchedFiles;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -18,13 +25,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The key files are read again every second. A replaced key keeps verifying for one TTL, so that a rotation ends no
  * token early.
+ *
+ * <p>A restore or {@code --force-new-cluster} sets the auth revision back, so a token's revision cannot tell its user
+ * from a later one of the same name. A token therefore also names the user's salted password hash.
  */
 final class JwtTokens implements TokenProvider {
     private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
     private static final int TOKEN_LENGTH_MAX = 8192;
+    private static final int CREDENTIAL_BYTES = 12;
     private static final int CACHED_MAX = 16 * 1024;
     private static final long RELOAD_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private final AuthHost host;
     private final AuthWorkers workers;
     private final EpochClock clock;
     private final long ttlMs;
@@ -37,8 +49,8 @@ final class JwtTokens implements TokenProvider {
     private long reloadedNs;
     private boolean isReloading;
 
-    JwtTokens(AuthConfig.Jwt config, AuthWorkers workers, EpochClock clock, long nowNs) {
-
+    JwtTokens(AuthConfig.Jwt config, AuthHost host, AuthWorkers workers, EpochClock clock, long nowNs) {
+        this.host = host;
         this.workers = workers;
         this.clock = clock;
         ttlMs = TimeUnit.NANOSECONDS.toMillis(config.ttlNs());
@@ -61,8 +73,9 @@ final class JwtTokens implements TokenProvider {
             return;
         }
         long expiresSeconds = TimeUnit.MILLISECONDS.toSeconds(clock.time() + ttlMs + 999);
+        String credential = credential(user);
         workers.runSignatureWork(
-                () -> key.sign(user, authRevision, expiresSeconds), token -> onResult.accept(token, null));
+                () -> key.sign(user, authRevision, credential, expiresSeconds), token -> onResult.accept(token, null));
     }
 
     @Override
@@ -74,7 +87,30 @@ final class JwtTokens implements TokenProvider {
         long nowMs = clock.time();
         boolean isValid =
                 found.claims.notBeforeMs() <= nowMs && nowMs < Math.min(found.claims.expiresMs(), found.key.untilMs);
-        return isValid ? found.claims.principal() : null;
+        return isValid ? principal(found) : null;
+    }
+
+    /** For a token of another password, a principal from before every auth revision: its client logs in again. */
+    @SuppressWarnings("ReferenceEquality")
+    private Principal principal(Verified token) {
+        AuthTable auth = host.machine().auth();
+        if (token.checkedIn.get() != auth || token.checkedAt != auth.changeCount()) {
+            Principal claimed = token.claims.principal();
+            String credential = token.claims.credential();
+            boolean isCurrent = credential == null || credential.equals(credential(claimed.user()));
+            token.principal = isCurrent ? claimed : new Principal(Principal.Kind.JWT_USER, claimed.user(), 0);
+            token.checkedIn = new WeakReference<>(auth);
+            token.checkedAt = auth.changeCount();
+        }
+        return token.principal;
+    }
+
+    /** Tells nothing of the password, because the hash's salt stays secret. Empty if there is no such user. */
+    private String credential(String name) {
+        AuthRecord.User user = host.machine().auth().user(name.getBytes(UTF_8));
+        return user == null
+                ? ""
+                : HexFormat.of().formatHex(Sha256.of(new String(user.passwordHash, US_ASCII)), 0, CREDENTIAL_BYTES);
     }
 
     @Override
@@ -130,7 +166,20 @@ final class JwtTokens implements TokenProvider {
         return null;
     }
 
-    private record Verified(JwtKey.Claims claims, TrustedKey key) {}
+    private static final class Verified {
+        private final JwtKey.Claims claims;
+        private final TrustedKey key;
+        private Principal principal;
+        /** A cached token must not keep a state in memory that a snapshot has replaced. */
+        private WeakReference<AuthTable> checkedIn = new WeakReference<>(null);
+
+        private long checkedAt;
+
+        Verified(JwtKey.Claims claims, TrustedKey key) {
+            this.claims = claims;
+            this.key = key;
+        }
+    }
 
     private static final class TrustedKey {
         private final JwtKey key;

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.AuthRequests;
 import io.stele.server.config.AuthConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.transport.ApiError;
+import io.stele.transport.client.Caller;
+import io.stele.transport.codec.AuthChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +90,7 @@ class JwtTest {
     void shouldRotateTheKeyAndKeepItOverABadFile() throws Exception {
         Path file = write("PRIVATE", pair("EC", 256).getPrivate());
         JwtKey first = JwtKey.load(start("ES256", null, file));
-        String longLived = first.sign("root", 3, 1_000_000);
+        String longLived = first.sign("root", 3, null, 1_000_000);
         Files.writeString(file, "half a key");
         auth.pass(1);
         assertNotNull(first.verify(auth.rootToken()));
@@ -98,6 +101,34 @@ class JwtTest {
         assertEquals("root", auth.userOf(longLived));
         auth.pass(60);
         assertNull(auth.userOf(longLived));
+    }
+
+    /** The second cluster is the first one as a restore has set it back. */
+    @Test
+    void shouldNotTakeATokenFromBeforeARestoreForALaterUserOfItsName() throws Exception {
+        AuthConfig.Jwt jwt =
+                start("ES256", null, write("PRIVATE", pair("EC", 256).getPrivate()));
+        auth.state.admin(AuthRequests.password(AuthChange.USER_ADD, "app", "first"));
+        assertNull(auth.login("host", "app", "first"));
+        long issuedAt = auth.machine().auth().revision();
+        assertEquals(issuedAt, revisionOf(auth, auth.token));
+
+        try (AuthFixture restored = new AuthFixture()) {
+            restored.start(AuthConfig.DEFAULT.withJwt(jwt));
+            assertEquals(0, revisionOf(restored, auth.token));
+            restored.state.admin(AuthRequests.password(AuthChange.USER_ADD, "app", "second"));
+            assertEquals(issuedAt, restored.machine().auth().revision());
+            assertEquals(0, revisionOf(restored, auth.token));
+            assertNull(restored.login("host", "app", "second"));
+            assertEquals(issuedAt, revisionOf(restored, restored.token));
+        }
+    }
+
+    private static long revisionOf(AuthFixture cluster, String token) {
+        assertEquals("app", cluster.userOf(token));
+        return cluster.authenticator
+                .identify(Caller.ANONYMOUS.withToken(token), cluster.nowNs)
+                .authRevision();
     }
 
     @Test
