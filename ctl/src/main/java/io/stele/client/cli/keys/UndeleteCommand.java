@@ -2,10 +2,12 @@ package io.stele.client.cli.keys;
 
 import static io.stele.client.cli.command.Connection.await;
 
+import io.stele.client.Bytes;
 import io.stele.client.Compare;
 import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
+import io.stele.client.KvClient;
 import io.stele.client.Op;
 import io.stele.client.Page;
 import io.stele.client.PutOptions;
@@ -18,20 +20,24 @@ import io.stele.client.cli.command.Security;
 import io.stele.client.cli.text.CliException;
 import io.stele.client.cli.text.Console;
 import io.stele.client.cli.text.Octets;
+import io.stele.transport.ApiError;
 import io.stele.transport.codec.CompareResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * {@code undelete}: puts back the keys under a prefix that existed at a revision and are missing now.
  *
  * <p>Each key is written by a transaction that requires it to be absent, so no later write is overwritten, and the
- * command can be run again. A key keeps its lease, and is skipped if that lease has ended.
+ * command can be run again. A key keeps its lease, and is skipped if that lease has ended. Each skipped
+ * key is named.
  */
 public final class UndeleteCommand {
-    private static final long PAGE = 256;
+    private static final int PAGE_KEYS_MAX = 256;
+    private static final long READ_BYTES_MAX = 8 * 1024 * 1024;
 
     /** Within the default {@code --max-txn-ops} and {@code --max-request-bytes}. */
     private static final int BATCH_KEYS_MAX = 64;
@@ -46,11 +52,13 @@ public final class UndeleteCommand {
     private final boolean isDryRun;
     private final Map<Long, Boolean> isLeaseAlive = new HashMap<>();
     private final List<KeyValue> batch = new ArrayList<>();
+    private int keysPerRead = PAGE_KEYS_MAX;
     private int batchBytes;
     private long seenCount;
     private long restoredCount;
     private long existingCount;
     private long expiredCount;
+    private long oversizedCount;
 
     private UndeleteCommand(Connection source, Connection destination, Console console, boolean isDryRun) {
         this.source = source;
@@ -81,29 +89,51 @@ public final class UndeleteCommand {
         Connection destination = arguments.size() == 1
                 ? source
                 : invocation.destination(List.of(arguments.get(1).split(",")));
-        new UndeleteCommand(source, destination, invocation.console(), invocation.flag("dry-run"))
+        return new UndeleteCommand(source, destination, invocation.console(), invocation.flag("dry-run"))
                 .copy(arguments.get(0), revision);
-        return 0;
     }
 
-    private void copy(String prefix, long wantedRevision) {
-        Page page = await(source.client()
-                .kv()
-                .page(
-                        Octets.toBytes(prefix),
-                        GetOptions.DEFAULT
-                                .withPrefix()
-                                .withRevision(wantedRevision)
-                                .withLimit(PAGE)));
+    private int copy(String prefix, long wantedRevision) {
+        GetOptions keys = GetOptions.DEFAULT
+                .withPrefix()
+                .withRevision(wantedRevision)
+                .withKeysOnly()
+                .withLimit(PAGE_KEYS_MAX);
+        Page page = await(source.client().kv().page(Octets.toBytes(prefix), keys));
         long revision = page.revision();
-        page.pairs().forEach(this::add);
+        copyValues(page);
         while (page.hasNext()) {
             page = await(page.next());
-            page.pairs().forEach(this::add);
+            copyValues(page);
         }
         flush();
         console.println((isDryRun ? "would put back " : "put back ") + restoredCount + " keys from revision " + revision
-                + "; left " + existingCount + " that exist; skipped " + expiredCount + " whose lease has ended");
+                + "; left " + existingCount + " that exist; skipped " + expiredCount + " whose lease has ended"
+                + (oversizedCount == 0 ? "" : " and " + oversizedCount + " that are too large"));
+        return oversizedCount == 0 ? 0 : CliException.ERROR;
+    }
+
+    /** Keeps a bounded number of bytes of each reply, so that long values do not fill the heap. */
+    private void copyValues(Page page) {
+        List<KeyValue> keys = page.pairs();
+        for (int done = 0; done < keys.size(); ) {
+            Bytes last = keys.get(Math.min(keys.size(), done + keysPerRead) - 1).key();
+            GetOptions range = GetOptions.DEFAULT.withRange(last.plus("\0")).withRevision(page.revision());
+            List<KeyValue> pairs = new ArrayList<>();
+            AtomicLong bytes = new AtomicLong();
+            await(source.client().kv().stream(keys.get(done).key(), range, pair -> {
+                if (bytes.getAndAdd(pair.valueLength()) < READ_BYTES_MAX) {
+                    pairs.add(pair.copy());
+                }
+            }));
+            if (pairs.isEmpty()) {
+                throw new CliException(
+                        CliException.ERROR, "revision " + page.revision() + " has changed in the source");
+            }
+            keysPerRead = bytes.get() >= READ_BYTES_MAX ? pairs.size() : Math.min(PAGE_KEYS_MAX, 2 * keysPerRead);
+            done += pairs.size();
+            pairs.forEach(this::add);
+        }
     }
 
     private void add(KeyValue pair) {
@@ -111,7 +141,7 @@ public final class UndeleteCommand {
             console.complain(seenCount + " keys read");
         }
         if (pair.lease() != 0 && !isAlive(pair.lease())) {
-            expiredCount++;
+            skipExpired(pair);
             return;
         }
         int bytes = 3 * pair.key().length() + pair.value().length();
@@ -123,12 +153,94 @@ public final class UndeleteCommand {
     }
 
     private void flush() {
-        List<KeyValue> pending = List.copyOf(batch);
+        List<KeyValue> pairs = List.copyOf(batch);
         batch.clear();
         batchBytes = 0;
+        putBack(pairs);
+    }
+
+    /** Halves a batch that exceeds the destination's limits. */
+    private void putBack(List<KeyValue> pairs) {
+        List<KeyValue> pending = pairs;
         while (!pending.isEmpty()) {
-            pending = isDryRun ? printMissing(pending) : write(pending);
+            try {
+                pending = isDryRun ? printMissing(pending) : write(pending);
+            } catch (CliException e) {
+                if (!exceedsLimit(e)) {
+                    pending = withoutEndedLeases(pending, e);
+                } else if (pending.size() > 1) {
+                    putBack(pending.subList(0, pending.size() / 2));
+                    pending = pending.subList(pending.size() / 2, pending.size());
+                } else {
+                    pending = putAlone(pending.get(0));
+                }
+            }
         }
+    }
+
+    private static boolean exceedsLimit(CliException failure) {
+        return failure.getMessage().contains(ApiError.REQUEST_TOO_LARGE.text())
+                || failure.getMessage().contains(ApiError.TOO_MANY_OPERATIONS.text());
+    }
+
+    /**
+     * For a pair that fits a put but no transaction. If another client creates the key between the look and the put, its
+     * value is written again.
+     */
+    private List<KeyValue> putAlone(KeyValue pair) {
+        try {
+            if (await(destination.client().kv().get(pair.key(), GetOptions.DEFAULT.withCountOnly()))
+                            .count()
+                    > 0) {
+                existingCount++;
+                return List.of();
+            }
+            if (isDryRun) {
+                console.println(Octets.of(pair.key()));
+            }
+            KeyValue overwritten = isDryRun ? null : put(pair);
+            if (overwritten == null) {
+                restoredCount++;
+            } else {
+                put(overwritten);
+                existingCount++;
+                console.complain(Octets.of(pair.key()) + " was created meanwhile; wrote its new value again");
+            }
+        } catch (CliException e) {
+            if (!exceedsLimit(e)) {
+                return withoutEndedLeases(List.of(pair), e);
+            }
+            oversizedCount++;
+            console.complain("skipped " + Octets.of(pair.key()) + ": its value of "
+                    + pair.value().length() + " bytes exceeds the destination's --max-request-bytes");
+        }
+        return List.of();
+    }
+
+    /** Returns the pair that it has replaced, or null. A lease is attached afterwards if the request has no room for it. */
+    private KeyValue put(KeyValue pair) {
+        KvClient kv = destination.client().kv();
+        PutOptions leased = PutOptions.DEFAULT.withLease(pair.lease());
+        try {
+            return await(kv.put(pair.key(), pair.value(), leased.withPrevious()))
+                    .previous();
+        } catch (CliException e) {
+            if (!exceedsLimit(e)) {
+                throw e;
+            }
+        }
+        long revision = await(kv.put(pair.key(), pair.value())).header().revision();
+        GetResult before = await(kv.get(pair.key(), GetOptions.DEFAULT.withRevision(revision - 1)));
+        if (pair.lease() != 0) {
+            await(kv.put(pair.key(), Bytes.EMPTY, leased.withIgnoreValue()));
+        }
+        return before.pairs().isEmpty() ? null : before.pairs().get(0);
+    }
+
+    private void skipExpired(KeyValue pair) {
+        expiredCount++;
+        console.complain(
+                "skipped " + Octets.of(pair.key()) + ": its lease " + Long.toHexString(pair.lease()) + " has ended");
     }
 
     /** Returns the keys that are left to write. */
@@ -139,12 +251,7 @@ public final class UndeleteCommand {
         List<Op> puts = pairs.stream()
                 .map(pair -> Op.put(pair.key(), pair.value(), PutOptions.DEFAULT.withLease(pair.lease())))
                 .toList();
-        TxnResult reply;
-        try {
-            reply = txn(allAbsent, puts, counts(pairs));
-        } catch (CliException e) {
-            return withoutEndedLeases(pairs, e);
-        }
+        TxnResult reply = txn(allAbsent, puts, counts(pairs));
         if (reply.succeeded()) {
             restoredCount += pairs.size();
             return List.of();
@@ -163,7 +270,7 @@ public final class UndeleteCommand {
         if (alive.size() == pairs.size()) {
             throw failure;
         }
-        expiredCount += pairs.size() - alive.size();
+        pairs.stream().filter(pair -> !alive.contains(pair)).forEach(this::skipExpired);
         return alive;
     }
 
