@@ -78,7 +78,7 @@ final class DestinationGuard {
             throw new IOException(root + " does not exist; mount or create it");
         }
         try {
-            PrivateFiles.createDirectory(root);
+            FileModes.createDirectory(root);
         } catch (FileAlreadyExistsException e) {
             // another member created it
         }

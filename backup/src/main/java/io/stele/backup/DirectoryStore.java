@@ -1,10 +1,8 @@
 package io.stele.backup;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -15,14 +13,14 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 
-/** A backup directory in the file system. Files get mode 0600 and directories 0700. Constructing it does no I/O. */
+/** A backup directory in the file system, with the modes of {@link FileModes}. Constructing it does no I/O. */
 public final class DirectoryStore implements BackupStore {
     /** Syncing in steps keeps a long file from delaying the WAL's fsync on the same disk. */
     private static final long UNSYNCED_BYTES_MAX = 8L * 1024 * 1024;
@@ -67,7 +65,7 @@ public final class DirectoryStore implements BackupStore {
     public void createDirectory(String directory) throws IOException {
         Path path = root.resolve(directory);
         try {
-            PrivateFiles.createDirectory(path);
+            FileModes.createDirectory(path);
         } catch (FileAlreadyExistsException e) {
             return; // another member created it
         }
@@ -85,7 +83,7 @@ public final class DirectoryStore implements BackupStore {
         Path path = root.resolve(temporaryFile);
         guard.checkRoom();
         Files.deleteIfExists(path);
-        return new FileOutput(path, FileChannel.open(path, Set.of(CREATE_NEW, WRITE), PrivateFiles.fileMode(path)));
+        return new FileOutput(path, FileChannel.open(FileModes.createFile(path), WRITE, LinkOption.NOFOLLOW_LINKS));
     }
 
     @Override
