@@ -121,6 +121,13 @@ groups:
           summary: "{{ $labels.instance }} cannot write its backup, or is over a minute behind. Its log gives the reason."
           runbook_url: "file:///opt/stele/docs/runbook.md#stelebackupfailing"
 
+      - alert: SteleBackupDamaged
+        expr: increase(stele_backup_damaged_files_total{job=~".*stele.*"}[1h]) > 0 or time() - (stele_backup_verified_timestamp_seconds{job=~".*stele.*"} > 0) > 3 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found a damaged file in its backup, or has not verified it for three days."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelebackupdamaged"
+
       - alert: SteleCertificateExpiring
         expr: stele_certificate_expiry_timestamp_seconds{job=~".*stele.*"} - time() < 14 * 86400
         for: 10m

@@ -1,7 +1,7 @@
 package io.stele.backup;
 
 /** A backup is damaged, incomplete or ambiguous. The message is one line that names the file or the gap. */
-public final class BackupException extends RuntimeException {
+public class BackupException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     public BackupException(String message) {

@@ -8,12 +8,14 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads the entries of one log segment. Damage is a {@link BackupException} that names the file. */
 public final class SegmentReader implements AutoCloseable {
     private final BackupFile file;
+    private final long clusterId;
     private final String description;
     private final InputStream in;
     private final Point before;
@@ -24,18 +26,24 @@ public final class SegmentReader implements AutoCloseable {
     private int nextAt;
     private long index;
 
-    /** Opens a segment, and checks both of its ends against its name. */
+    /** Opens a segment. It is read in one pass, and both of its ends are checked against its name. */
     public SegmentReader(BackupStore store, long clusterId, BackupFile file) throws IOException {
         this.file = file;
+        this.clusterId = clusterId;
         description = store.describe(file.path());
-        before = readPoint(store, clusterId, file.path());
-        readEnd(store, clusterId, file);
-        if (before.index() != file.afterIndex()) {
-            throw damaged("its content does not match its name");
-        }
         index = file.afterIndex();
         unreadBytes = file.length() - 2 * POINT_LENGTH;
-        in = store.read(file.path(), POINT_LENGTH);
+        in = store.read(file.path(), 0);
+        try {
+            before = SegmentDescriptor.decode(in.readNBytes(POINT_LENGTH), clusterId, description);
+            if (before.index() != file.afterIndex()) {
+                throw damaged("its content does not match its name");
+            }
+            checkEndIfReached();
+        } catch (IOException | RuntimeException e) {
+            CloseHelper.close(e::addSuppressed, in);
+            throw e;
+        }
     }
 
     /** The point with which a file begins. */
@@ -47,13 +55,23 @@ public final class SegmentReader implements AutoCloseable {
 
     /** The point with which a segment ends. */
     public static Point readEnd(BackupStore store, long clusterId, BackupFile file) throws IOException {
-        String description = store.describe(file.path());
         try (InputStream in = store.read(file.path(), Math.max(0, file.length() - POINT_LENGTH))) {
-            Point end = SegmentDescriptor.decode(in.readNBytes(POINT_LENGTH), clusterId, description);
-            if (!file.endsAt(end) || file.timeMs() != end.timeMs() || in.read() >= 0) {
-                throw new BackupException(description + " is damaged: its content does not match its name");
-            }
-            return end;
+            return readEnd(in, clusterId, file, store.describe(file.path()));
+        }
+    }
+
+    private static Point readEnd(InputStream in, long clusterId, BackupFile file, String description)
+            throws IOException {
+        Point end = SegmentDescriptor.decode(in.readNBytes(POINT_LENGTH), clusterId, description);
+        if (!file.endsAt(end) || file.timeMs() != end.timeMs() || in.read() >= 0) {
+            throw new BackupException(description + " is damaged: its content does not match its name");
+        }
+        return end;
+    }
+
+    private void checkEndIfReached() throws IOException {
+        if (unreadBytes == 0) {
+            readEnd(in, clusterId, file, description);
         }
     }
 
@@ -64,6 +82,19 @@ public final class SegmentReader implements AutoCloseable {
     /** The state that the first entry follows. */
     public Point before() {
         return before;
+    }
+
+    /** Whether the reader is at the index at which another file ends, and this segment records another state there. */
+    public boolean contradicts(BackupFile other) {
+        if (index != other.index()) {
+            return false;
+        }
+        boolean isAtStart = index == before.index();
+        long ownRevision = isAtStart ? before.revision() : revision();
+        long ownDigest = isAtStart ? before.digest() : digest();
+        return ownRevision != 0
+                && other.revision() != 0
+                && (ownRevision != other.revision() || ownDigest != other.digest());
     }
 
     /** Moves to the next entry; false after the last one. */
@@ -100,6 +131,7 @@ public final class SegmentReader implements AutoCloseable {
             throw damaged("the chunk after log index " + index + " does not match its checksum");
         }
         nextAt = CHUNK_HEADER_LENGTH;
+        checkEndIfReached();
     }
 
     private void read(int offset, int length) throws IOException {

@@ -2,6 +2,7 @@ package io.stele.server;
 
 import io.stele.backup.BackupStore;
 import io.stele.backup.agent.BackupLimits;
+import io.stele.backup.agent.Bookmark;
 import io.stele.backup.destination.BackupStores;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
@@ -286,7 +287,12 @@ public final class Server implements AutoCloseable {
         private BackupContext backupContext() {
             BackupConfig backup = config.optional().backup();
             return backup.isEnabled()
-                    ? new BackupContext(backup, backupStore(backup), SystemEpochClock.INSTANCE, BackupLimits.DEFAULT)
+                    ? new BackupContext(
+                            backup,
+                            backupStore(backup),
+                            Bookmark.in(config.dataDirectory()),
+                            SystemEpochClock.INSTANCE,
+                            BackupLimits.DEFAULT)
                     : null;
         }
 

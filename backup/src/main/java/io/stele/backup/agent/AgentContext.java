@@ -16,6 +16,7 @@ public record AgentContext(
         long clusterId,
         long memberId,
         BackupStore store,
+        Bookmark.Storage bookmark,
         EpochClock wallClock,
         BackupLimits limits,
         long intervalMs,

@@ -49,6 +49,8 @@ public final class BackupAgent {
     private final SeriesChoice choice;
     private final LogShipper log;
     private final SnapshotShipper snapshots;
+    private final Verifier verifier;
+    private final Bookmark bookmark;
     private final Retention retention;
     private final BackupProblems problems;
     private final Wait behind = new Wait();
@@ -60,7 +62,8 @@ public final class BackupAgent {
     private long nextIdleMarkNs;
     private long snapshotBeganNs;
     private long nextSnapshotNs;
-    private long resumedIndex = -1;
+    private long resumedIndex = Long.MAX_VALUE;
+    private long urgentIndex = BackupProgress.UNKNOWN;
     private long snapshotWantedFrom = -1;
     private boolean isFinishing;
     private volatile boolean isFinishRequested;
@@ -75,11 +78,13 @@ public final class BackupAgent {
         progress = feed.progress();
         intervalNs = TimeUnit.MILLISECONDS.toNanos(context.intervalMs());
         long nowNs = clock.nanoTime();
-        choice = new SeriesChoice(context.store(), context.clusterId(), NEW_SERIES * intervalNs);
+        bookmark = new Bookmark(context.bookmark());
+        choice = new SeriesChoice(context.store(), context.clusterId(), bookmark, NEW_SERIES * intervalNs);
         log = new LogShipper(context, feed, context.memberId(), this::onSegmentPublished);
         snapshots = new SnapshotShipper(feed, context.memberId(), this::onSnapshotPublished);
-        retention = new Retention(context, context.memberId());
         problems = new BackupProblems(context.store().describe(""), progress, nowNs);
+        verifier = new Verifier(context, feed, problems, clock);
+        retention = new Retention(context, verifier);
         nextPollNs = nowNs;
         nextIdleMarkNs = nowNs;
         nextSnapshotNs = nowNs;
@@ -87,7 +92,7 @@ public final class BackupAgent {
 
     /** Takes a step; returns the work done. */
     public int doWork() {
-        int workCount = stepLog() + stepSnapshot();
+        int workCount = stepLog() + stepSnapshot() + verifier.doWork();
         progress.aliveNs = clock.nanoTime();
         return workCount;
     }
@@ -111,6 +116,7 @@ public final class BackupAgent {
     public void close() {
         log.abort();
         snapshots.abort();
+        verifier.abort();
     }
 
     private int stepLog() {
@@ -121,6 +127,8 @@ public final class BackupAgent {
             long nowNs = clock.nanoTime();
             if (isFinishRequested && !isFinishing) {
                 isFinishing = true;
+            } else if (urgentIndex != progress.urgentIndex) {
+                urgentIndex = progress.urgentIndex;
             } else if (nowNs - nextPollNs < 0) {
                 isFinished = isFinishing && (progress.isTipRestorable || !snapshots.isBusy());
                 return 0;
@@ -138,7 +146,7 @@ public final class BackupAgent {
 
     private int stepSnapshot() {
         try {
-            return feed.snapshotCall().resume() ? 1 : 0;
+            return snapshots.doWork() ? 1 : 0;
         } catch (IOException | RuntimeException e) {
             snapshots.abort();
             onSnapshotFailed(e);
@@ -149,6 +157,7 @@ public final class BackupAgent {
     private void poll(long nowNs) throws IOException {
         pollNs = nowNs;
         nextPollNs = nowNs + intervalNs;
+        bookmark.load();
         context.store().checkPresent();
         List<SeriesTail> tails = choice.refresh();
         List<Point> tips = tails.stream().map(SeriesTail::tip).toList();
@@ -170,7 +179,8 @@ public final class BackupAgent {
             publishProgress();
             boolean isWriter = view.isLeader() || tail.writerId() == context.memberId();
             deleteOldFiles(tails, isWriter, view.timeMs());
-            considerSnapshot(isWriter, view);
+            verifier.onPoll(pollNs);
+            considerSnapshot(isWriter || verifier.isChainBroken(), view);
             extendLog(isWriter, view);
         }
     }
@@ -183,6 +193,7 @@ public final class BackupAgent {
             snapshots.abort();
         }
         tail = chosen;
+        verifier.adopt(chosen);
         seenTip = null;
         snapshotWantedFrom = -1;
         progress.isTipRestorable = false;
@@ -193,8 +204,8 @@ public final class BackupAgent {
 
     private void publishProgress() {
         progress.tipIndex = tail.tip().index();
-        progress.isTipRestorable = tail.isRestorable();
-        progress.restorableRevision = tail.restorableRevision();
+        progress.isTipRestorable = tail.isRestorable() && !verifier.isChainBroken();
+        progress.restorableRevision = verifier.isChainBroken() ? 0 : tail.restorableRevision();
         progress.snapshotTimeMs = tail.snapshot() == null ? 0 : tail.snapshot().timeMs();
         if (!tail.tip().equals(seenTip)) {
             seenTip = tail.tip();
@@ -203,8 +214,13 @@ public final class BackupAgent {
         }
     }
 
+    /**
+     * The log begins before the first snapshot if the entries there may be in no other series, or if they can show that
+     * another series is of the same history.
+     */
     private void startSeries(NodeView view) throws IOException {
-        Point start = view.start();
+        boolean mayLink = view.hasWholeLog() || view.relations().contains(Relation.SAME_ENTRY);
+        Point start = mayLink && !bookmark.isForked() ? view.oldest() : view.start();
         Series series = Series.of(context.store(), context.clusterId(), view.timeMs(), start.index(), nonce++);
         SeriesTail started = new SeriesTail(series);
         context.store().createDirectory(series.name());
@@ -242,17 +258,20 @@ public final class BackupAgent {
                 snapshotWantedFrom = choice.isProven() ? snapshotWantedFrom : tip.index() + 1;
                 log.begin(tail, tip, applied);
             }
-        } else if (behind.hasLasted(GIVE_UP * intervalNs, pollNs)) {
-            resumeAt(tail, applied);
+        } else if (behind.hasLasted(GIVE_UP * intervalNs, pollNs) || tip.index() < urgentIndex) {
+            resumeAt(tail, view.hasWholeLog() ? view.oldest() : applied);
             progress.gapCount.incrementAndGet();
             LOG.warn(
-                    "backup: the WAL no longer holds the entries after revision {}; the backup has a gap, and"
+                    "backup: the WAL no longer holds the entries after log index {}; this directory has a gap, and"
                             + " continues with a new snapshot",
-                    tip.revision());
+                    tip.index());
         }
     }
 
     private void onSegmentPublished(boolean hasMore) {
+        if (tail != null) {
+            bookmark.note(tail.series, progress.tipIndex);
+        }
         problems.onSuccess(Activity.LOG);
         if (hasMore) {
             nextPollNs = pollNs;
@@ -290,7 +309,7 @@ public final class BackupAgent {
 
     private boolean isSnapshotDue(long nowMs) {
         BackupFile last = tail.snapshot();
-        if (!tail.isRestorable() || last.index() < snapshotWantedFrom) {
+        if (!tail.isRestorable() || verifier.isChainBroken() || last.index() < snapshotWantedFrom) {
             return true;
         }
         long ageMsMax = context.retentionMs() == 0
@@ -301,7 +320,8 @@ public final class BackupAgent {
                         || tail.replayBytes() > Math.max(context.limits().replayBytes(), last.length()));
     }
 
-    private void onSnapshotPublished() {
+    private void onSnapshotPublished(BackupFile published) {
+        tail.onWritten(published);
         problems.onSuccess(Activity.SNAPSHOT);
         nextPollNs = clock.nanoTime();
         nextSnapshotNs = nextPollNs + 1; // a poll that is under way has not seen this snapshot

@@ -17,6 +17,7 @@ final class BackupProblems {
     enum Activity {
         LOG,
         SNAPSHOT,
+        VERIFICATION,
         RETENTION
     }
 

@@ -9,6 +9,7 @@ public final class BackupProgress {
     public final AtomicLong writtenBytes = new AtomicLong();
     public final AtomicLong errorCount = new AtomicLong();
     public final AtomicLong gapCount = new AtomicLong();
+    public final AtomicLong damagedCount = new AtomicLong();
 
     /** The last entry of the log in the destination. */
     public volatile long tipIndex = UNKNOWN;
@@ -18,6 +19,12 @@ public final class BackupProgress {
 
     public volatile long restorableRevision;
     public volatile long snapshotTimeMs;
+
+    /** When the newest snapshot and the log after it were last read back whole; 0 if they never were. */
+    public volatile long verifiedTimeMs;
+
+    /** Set by the node's thread: it waits for the log up to this index, so the agent does not wait for its interval. */
+    public volatile long urgentIndex = UNKNOWN;
 
     /** Null while the destination works. */
     public volatile String problem;

@@ -27,6 +27,9 @@ public interface BackupSource {
     /** For the calls that the node serves within its background budget. */
     NodeCall snapshotCall();
 
+    /** Likewise, for {@link #chargeVerification}. */
+    NodeCall verifyCall();
+
     BackupProgress progress();
 
     /** The node's state, and its relation to the end of each series. */
@@ -39,11 +42,14 @@ public interface BackupSource {
      */
     LogChunk readLog(long afterIndex, Point wantedEnd, boolean isSegmentFull, MutableDirectBuffer reused);
 
-    /** Pins the current state, unless the state at {@code preferredIndex} is still pinned from the start. */
-    Pinned beginSnapshot(long preferredIndex);
+    /** Pins the current state, unless one at or after {@code earliestIndex} is still pinned from the start. */
+    Pinned beginSnapshot(long earliestIndex);
 
     /** The next chunk of the pinned state; also null if it had to be released. */
     SnapshotChunk readSnapshot(MutableDirectBuffer reused);
+
+    /** Charges a step of the verification, which ran on the agent's thread, to the background budget. */
+    Void chargeVerification(long stepNs);
 
     /** Releases the pinned state. */
     void unpin();

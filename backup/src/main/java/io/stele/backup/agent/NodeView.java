@@ -9,7 +9,9 @@ import java.util.List;
  * @param relations one for each point that was asked about
  * @param isCurrent whether the member has a leader and has applied an entry of that leader's term
  * @param isCaughtUp whether it is current and has applied all that it knows to be committed
- * @param start where a new series would begin
+ * @param start the oldest state of which a snapshot can be taken
+ * @param oldest the oldest state from which the WAL leads to the applied one
+ * @param installedIndex where the state was last replaced by a snapshot; 0 if it never was
  * @param walAfterIndex the WAL holds the entries after this index
  * @param timeMs the wall-clock time of this view
  */
@@ -20,5 +22,12 @@ public record NodeView(
         boolean isCaughtUp,
         Point applied,
         Point start,
+        Point oldest,
+        long installedIndex,
         long walAfterIndex,
-        long timeMs) {}
+        long timeMs) {
+    /** Whether the WAL holds every entry that the member has applied since its state was created or installed. */
+    boolean hasWholeLog() {
+        return walAfterIndex <= installedIndex;
+    }
+}

@@ -55,6 +55,11 @@ final class PartialFile {
         output.publish(finalPath);
     }
 
+    /** See {@link BackupStore.Output#tryPublish}. */
+    boolean tryPublish(String finalPath) throws IOException {
+        return output.tryPublish(finalPath);
+    }
+
     /** Follows a failure that has been reported. What cannot be deleted now is left to {@link Retention}. */
     void discard() {
         try {

@@ -4,11 +4,13 @@ import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
 import io.stele.backup.Series;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Deletes expired files, a few at a time. The newest snapshot and the log after it are never deleted. */
+/**
+ * Deletes expired files, a few at a time. It deletes only what precedes a snapshot that the {@link Verifier} has read
+ * back, and only of this member's own history.
+ */
 final class Retention {
     /** Between two segments, so that a slow destination does not delay the next one for long. */
     private static final int DELETIONS_PER_PASS = 256;
@@ -19,13 +21,16 @@ final class Retention {
     private final AgentContext context;
     private final BackupStore store;
     private final long memberId;
+    private final Verifier verifier;
     private BackupFile cleanedBefore;
+    private boolean isUnfinished;
     private int deletionsLeft;
 
-    Retention(AgentContext context, long memberId) {
+    Retention(AgentContext context, Verifier verifier) {
+        this.verifier = verifier;
         this.context = context;
         store = context.store();
-        this.memberId = memberId;
+        memberId = context.memberId();
     }
 
     /** Deletes what crashes left behind. {@code openPath} is being written by this member, or is null. */
@@ -38,26 +43,45 @@ final class Retention {
         }
     }
 
-    /** Trims this member's series, and deletes the others that it has succeeded once they have expired. */
+    /** Trims this member's series, and deletes the others that are a part of its past once they have expired. */
     void deleteExpired(SeriesTail own, List<SeriesTail> all, long nowMs) throws IOException {
-        List<BackupFile> snapshots = own.listing().snapshots();
+        List<BackupFile> snapshots = own.snapshots();
         if (snapshots.isEmpty()) {
             return;
         }
         deletionsLeft = DELETIONS_PER_PASS;
         BackupFile oldestKept = snapshots.get(expiredCount(snapshots, nowMs));
-        if (!oldestKept.equals(cleanedBefore) || !oldestKept.equals(snapshots.get(0))) {
-            requireWhole(oldestKept);
-            cleanedBefore = deleteBefore(own, oldestKept.index()) ? oldestKept : null;
+        BackupFile verified = verifier.verifiedSnapshot();
+        boolean isVerified = verified != null && snapshots.contains(verified) && verified.index() <= oldestKept.index();
+        // The log before a series' first snapshot stays until that expires: it may continue another member's series.
+        boolean mustTrim = isUnfinished
+                || hasOlder(own, oldestKept)
+                || (isExpired(oldestKept.timeMs(), nowMs) && !oldestKept.equals(cleanedBefore));
+        List<SeriesTail> past = all.stream()
+                .filter(other -> other != own
+                        && other.isPassed()
+                        && other.tip().index() <= oldestKept.index()
+                        && isExpired(Math.max(other.tip().timeMs(), oldestKept.timeMs()), nowMs))
+                .toList();
+        if (mustTrim && isVerified && (isUnfinished || hasOlder(own, verified) || !verified.equals(cleanedBefore))) {
+            verifier.requireLength(verified);
+            isUnfinished = true; // also if a deletion fails
+            isUnfinished = !deleteBefore(own, verified.index());
+            cleanedBefore = verified;
         }
-        for (SeriesTail other : all) {
-            boolean isSucceeded =
-                    other.tip().index() < own.series.startIndex() && other.tip().revision() <= oldestKept.revision();
-            if (isSucceeded && isExpired(Math.max(other.tip().timeMs(), oldestKept.timeMs()), nowMs)) {
-                requireWhole(oldestKept);
+        if (isVerified && verified.index() == oldestKept.index()) {
+            cleanedBefore = mustTrim ? oldestKept : cleanedBefore;
+            for (SeriesTail other : past) {
+                verifier.requireLength(verified);
                 deleteWhole(other);
             }
+        } else if (mustTrim || !past.isEmpty()) {
+            verifier.request(oldestKept);
         }
+    }
+
+    private static boolean hasOlder(SeriesTail tail, BackupFile snapshot) {
+        return tail.listing().snapshots().get(0).index() < snapshot.index();
     }
 
     /** A snapshot is needed for the times up to the next one. Two members' snapshots of one state count once. */
@@ -78,15 +102,6 @@ final class Retention {
         return context.retentionMs() > 0 && nowMs - timeMs > context.retentionMs();
     }
 
-    private void requireWhole(BackupFile snapshot) throws IOException {
-        try (InputStream in = store.read(snapshot.path(), Math.max(0, snapshot.length() - 1))) {
-            if (in.read() < 0) {
-                throw new IOException(store.describe(snapshot.path())
-                        + " is truncated, so older files are kept; delete it to resume retention");
-            }
-        }
-    }
-
     /** Returns whether all is deleted. The segment at the tip stays, whatever its index. */
     private boolean deleteBefore(SeriesTail tail, long index) throws IOException {
         for (BackupFile snapshot : tail.listing().snapshots()) {
@@ -102,13 +117,17 @@ final class Retention {
             if (group >= index) {
                 break;
             }
-            for (BackupFile segment : tail.series.segments(group)) {
-                if (segment.index() < index) {
-                    if (deletionsLeft-- <= 0) {
-                        return false;
-                    }
-                    store.delete(segment.path());
-                }
+            List<String> expired = tail.series.segments(group).stream()
+                    .filter(segment -> segment.index() < index)
+                    .map(BackupFile::path)
+                    .toList();
+            int count = Math.min(expired.size(), deletionsLeft);
+            deletionsLeft -= count;
+            if (count > 0) {
+                store.deleteAll(expired.subList(0, count));
+            }
+            if (count < expired.size()) {
+                return false;
             }
             store.delete(tail.series.groupPath(group));
         }

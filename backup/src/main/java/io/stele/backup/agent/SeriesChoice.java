@@ -3,6 +3,7 @@ package io.stele.backup.agent;
 import io.stele.backup.BackupStore;
 import io.stele.backup.Series;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides which series this member continues. The cluster ID is not enough: a cluster keeps it through
  * {@code --force-new-cluster}, and gets it again when it is bootstrapped or restored again with the same flags. A
- * member therefore continues a series only if it has itself been in the state at which that series ends.
+ * member therefore continues a series only if it has itself been in the state at which that series ends: its digest
+ * there shows that, or else its {@link Bookmark}.
  */
 final class SeriesChoice {
     private static final Logger LOG = LoggerFactory.getLogger(SeriesChoice.class);
@@ -24,16 +26,19 @@ final class SeriesChoice {
 
     private final BackupStore store;
     private final long clusterId;
+    private final Bookmark bookmark;
     private final long timeoutNs;
     private final Map<String, SeriesTail> known = new TreeMap<>();
     private final Wait wait = new Wait();
     private SeriesTail chosen;
     private boolean isProven;
+    private boolean isDenialLogged;
     private long pollCount;
     private long aheadIndex;
 
     /** {@code timeoutNs}: how long to wait for the leader's series, or to catch up with one. */
-    SeriesChoice(BackupStore store, long clusterId, long timeoutNs) {
+    SeriesChoice(BackupStore store, long clusterId, Bookmark bookmark, long timeoutNs) {
+        this.bookmark = bookmark;
         this.store = store;
         this.clusterId = clusterId;
         this.timeoutNs = timeoutNs;
@@ -74,6 +79,11 @@ final class SeriesChoice {
 
     /** Compares the series with the node. Returns whether a new series has to be started. */
     boolean update(List<SeriesTail> tails, NodeView view, long nowNs) {
+        for (int i = 0; i < tails.size(); i++) {
+            if (view.relations().get(i) == Relation.SAME) {
+                tails.get(i).onPassed();
+            }
+        }
         if (chosen != null) {
             review(tails, view, nowNs);
         }
@@ -91,7 +101,7 @@ final class SeriesChoice {
             long index = tails.get(i).tip().index();
             if (relation == Relation.AHEAD) {
                 furthestAhead = Math.max(furthestAhead, index);
-            } else if ((relation == Relation.SAME || relation == Relation.SAME_ENTRY)
+            } else if (isOwnPast(tails.get(i), relation, view)
                     && (best < 0 || index > tails.get(best).tip().index())) {
                 best = i;
             }
@@ -108,6 +118,17 @@ final class SeriesChoice {
             choose(tails.get(best), view.relations().get(best) == Relation.SAME);
         }
         return best < 0;
+    }
+
+    /** One equal entry proves little: two clusters that were bootstrapped alike also have equal entries. */
+    private boolean isOwnPast(SeriesTail tail, Relation relation, NodeView view) {
+        long index = tail.tip().index();
+        return switch (relation) {
+            case SAME -> true;
+            case SAME_ENTRY -> index == 0 || bookmark.names(tail.series);
+            case FORGOTTEN -> bookmark.names(tail.series) && index <= Math.max(bookmark.index(), view.installedIndex());
+            case AHEAD, DIFFERENT -> false;
+        };
     }
 
     /** This member has started a series. */
@@ -134,6 +155,9 @@ final class SeriesChoice {
             leave("it continues with another history of this cluster");
             return;
         }
+        if (relation == Relation.SAME) {
+            bookmark.note(chosen.series, chosen.tip().index());
+        }
         // Members that started a series each in one directory agree on the oldest.
         for (int i = 0; i < position; i++) {
             SeriesTail older = tails.get(i);
@@ -149,6 +173,9 @@ final class SeriesChoice {
     private void choose(SeriesTail tail, boolean proven) {
         chosen = tail;
         isProven = proven;
+        bookmark.note(
+                tail.series,
+                tail.tip() == null ? tail.series.startIndex() : tail.tip().index());
         wait.reset();
         LOG.info("backup: backing up to {}", store.describe(tail.series.name()));
     }
@@ -159,11 +186,23 @@ final class SeriesChoice {
         wait.reset();
     }
 
-    private static boolean hasLog(SeriesTail tail) throws IOException {
+    private boolean hasLog(SeriesTail tail) throws IOException {
         try {
             tail.refresh();
             return tail.tip() != null;
         } catch (NoSuchFileException e) {
+            return false;
+        } catch (AccessDeniedException e) {
+            if (tail == chosen) {
+                throw e;
+            }
+            if (!isDenialLogged) {
+                LOG.warn(
+                        "backup: cannot read {}, so this member keeps a series of its own; for members with"
+                                + " different UIDs to share one, give the backup directory a common group and mode 2770",
+                        e.getFile());
+            }
+            isDenialLogged = true;
             return false;
         }
     }

@@ -27,10 +27,13 @@ final class SeriesTail {
     final Series series;
 
     private final Set<BackupFile> damaged = new HashSet<>();
+    private final Set<BackupFile> damagedSnapshots = new HashSet<>();
     private Series.Listing listing;
+    private List<BackupFile> snapshots = List.of();
     private BackupFile snapshot;
     private BackupFile tipFile;
     private Point tip;
+    private Point passedTip;
     private long tipGroup;
     private int tipGroupFiles;
     private BackupFile reached;
@@ -45,7 +48,10 @@ final class SeriesTail {
     /** Lists the series again. A last segment that is damaged is passed over, so that its entries are written again. */
     void refresh() throws IOException {
         listing = series.list();
-        List<BackupFile> snapshots = listing.snapshots();
+        damagedSnapshots.retainAll(listing.snapshots());
+        snapshots = listing.snapshots().stream()
+                .filter(file -> !damagedSnapshots.contains(file))
+                .toList();
         BackupFile newest = snapshots.isEmpty() ? null : snapshots.get(snapshots.size() - 1);
         if (refreshCount++ % REFRESHES_PER_SCAN == 0 || newest == null || !newest.equals(snapshot)) {
             restartScan(newest);
@@ -109,6 +115,40 @@ final class SeriesTail {
 
     Series.Listing listing() {
         return listing;
+    }
+
+    /** The snapshots that are not known to be damaged, in log order. */
+    List<BackupFile> snapshots() {
+        return snapshots;
+    }
+
+    boolean isDamaged(BackupFile segment) {
+        return damaged.contains(segment);
+    }
+
+    /** From the next refresh on, a damaged snapshot counts as absent. */
+    void passOver(BackupFile damagedSnapshot) {
+        damagedSnapshots.add(damagedSnapshot);
+    }
+
+    /** A snapshot has been written, perhaps in place of a damaged one with the same name. */
+    void onWritten(BackupFile newSnapshot) {
+        damagedSnapshots.remove(newSnapshot);
+    }
+
+    /** The next refresh lists all segments since the snapshot. */
+    void rescan() {
+        refreshCount = 0;
+    }
+
+    /** This member had the very state at which the series now ends. */
+    void onPassed() {
+        passedTip = tip;
+    }
+
+    /** Whether the whole series is proven to be a part of this member's past. */
+    boolean isPassed() {
+        return tip.equals(passedTip);
     }
 
     /** Where the log ends; null if the series has no segment. */

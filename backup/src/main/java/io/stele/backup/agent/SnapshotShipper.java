@@ -6,6 +6,7 @@ import io.stele.backup.Series;
 import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.transport.snapshot.SnapshotWriter;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.agrona.ExpandableArrayBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,21 +17,22 @@ final class SnapshotShipper {
 
     private final BackupSource feed;
     private final long memberId;
-    private final Runnable onPublished;
+    private final Consumer<BackupFile> onPublished;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private Series series;
     private PartialFile file;
     private SnapshotWriter writer;
     private Point point;
+    private BackupFile finished;
 
-    SnapshotShipper(BackupSource feed, long memberId, Runnable onPublished) {
+    SnapshotShipper(BackupSource feed, long memberId, Consumer<BackupFile> onPublished) {
         this.feed = feed;
         this.memberId = memberId;
         this.onPublished = onPublished;
     }
 
     boolean isBusy() {
-        return feed.snapshotCall().isOpen();
+        return feed.snapshotCall().isOpen() || finished != null;
     }
 
     /** The path of the file that is being written; null if there is none. */
@@ -38,15 +40,16 @@ final class SnapshotShipper {
         return file == null ? null : file.path();
     }
 
-    /** See {@link BackupSource#beginSnapshot} for {@code preferredIndex}. */
-    void begin(Series into, long preferredIndex, long timeMs) throws IOException {
+    /** See {@link BackupSource#beginSnapshot} for {@code earliestIndex}. */
+    void begin(Series into, long earliestIndex, long timeMs) throws IOException {
         series = into;
         file = new PartialFile(series.store(), series.partialPath(memberId, "snap", timeMs), feed.progress());
-        feed.snapshotCall().send(() -> feed.beginSnapshot(preferredIndex), this::onPinned);
+        feed.snapshotCall().send(() -> feed.beginSnapshot(earliestIndex), this::onPinned);
     }
 
     /** Deletes the file and releases the pinned state, at once or when the open call returns. */
     void abort() {
+        finished = null;
         if (file != null) {
             file.discard();
             file = null;
@@ -92,13 +95,27 @@ final class SnapshotShipper {
             return;
         }
         file.append(buffer, writer.end(buffer, 0));
-        BackupFile published = BackupFile.snapshot(series.name(), point, memberId, file.length());
-        file.publish(published.path());
+        finished = BackupFile.snapshot(series.name(), point, memberId, file.length());
+        publish();
+    }
+
+    /** Takes a step; returns whether there was one. */
+    boolean doWork() throws IOException {
+        return finished != null ? publish() : feed.snapshotCall().resume();
+    }
+
+    private boolean publish() throws IOException {
+        if (!file.tryPublish(finished.path())) {
+            return false;
+        }
+        BackupFile published = finished;
+        finished = null;
         file = null;
         LOG.info(
                 "backup: wrote a snapshot at revision {} to {}",
                 point.revision(),
                 series.store().describe(published.path()));
-        onPublished.run();
+        onPublished.accept(published);
+        return true;
     }
 }

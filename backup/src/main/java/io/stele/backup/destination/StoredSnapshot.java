@@ -26,9 +26,9 @@ public record StoredSnapshot(Series series, BackupFile file) {
 
     /** The newest snapshot of a history whose revision is at most this one. */
     public static StoredSnapshot newest(History history, long revisionMax) {
-        return history.spans().stream()
-                .flatMap(span -> span.snapshots().stream()
-                        .map(file -> new StoredSnapshot(span.series().series(), file)))
+        return history.series().stream()
+                .flatMap(
+                        content -> content.snapshots().stream().map(file -> new StoredSnapshot(content.series(), file)))
                 .filter(snapshot -> snapshot.file.revision() <= revisionMax)
                 .max(Comparator.comparingLong(snapshot -> snapshot.file.index()))
                 .orElseThrow(() -> new BackupException(history.name() + " has no snapshot"

@@ -1,11 +1,13 @@
 package io.stele.backup.restore;
 
 import io.stele.backup.BackupException;
-import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
+import io.stele.backup.IoFailures;
 import io.stele.backup.Series;
 import io.stele.storage.file.DiskFileStore;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,38 +15,71 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The histories in a backup directory. A restore reads one series only, so it cannot mix histories; grouping the
- * series decides whether a revision or a time is ambiguous.
+ * The histories in a backup directory. Series count as one history only if one went through the state at which
+ * the other ends.
  */
 public record Catalog(String directory, List<History> histories) {
     /** {@code warnings} is told of the files that are ignored. Throws if the directory holds no backup. */
     public static Catalog read(BackupStore store, Consumer<String> warnings) throws IOException {
+        Reading reading = new Reading(store, warnings);
+        List<List<SeriesContent>> groups = new ArrayList<>();
+        for (SeriesContent content : contents(store.list(""), reading)) {
+            groupOf(content, groups, reading).add(content);
+        }
+        if (groups.isEmpty()) {
+            throw new BackupException(store.describe("") + " holds no backup");
+        }
+        return new Catalog(
+                store.describe(""),
+                groups.stream()
+                        .map(group -> new History(group, reading))
+                        .sorted(Comparator.comparingLong(
+                                history -> history.last().timeMs()))
+                        .toList());
+    }
+
+    /** The series among these names that hold a file, the one that reaches furthest first. */
+    static List<SeriesContent> contents(List<String> names, Reading reading) throws IOException {
         List<SeriesContent> contents = new ArrayList<>();
-        for (String name : store.list("")) {
-            Series series = Series.parse(store, name);
-            if (series != null) {
-                contents.add(new SeriesContent(series, warnings));
-            } else if (!DiskFileStore.isFileSystems(name)) {
-                warnings.accept(ignoring(store, name));
+        for (String name : names) {
+            Series series = Series.parse(reading.store, name);
+            try {
+                if (series != null) {
+                    contents.add(new SeriesContent(series, reading));
+                } else if (!DiskFileStore.isFileSystems(name)) {
+                    reading.warnOfForeign(name);
+                }
+            } catch (NoSuchFileException e) {
+                // it has just expired
+            } catch (AccessDeniedException e) {
+                reading.warn("ignoring a series: " + IoFailures.describe(e));
             }
         }
         contents.removeIf(content -> content.last() == null);
-        if (contents.isEmpty()) {
-            throw new BackupException(store.describe("") + " holds no backup");
-        }
         contents.sort(Comparator.comparingLong(content -> -content.last().index()));
-        List<History> histories = new ArrayList<>();
-        for (SeriesContent content : contents) {
-            historyOf(content, histories, warnings).series().add(content);
-        }
-        histories.sort(Comparator.comparingLong(
-                history -> history.series().get(0).last().timeMs()));
-        return new Catalog(store.describe(""), histories);
+        return contents;
     }
 
-    static String ignoring(BackupStore store, String path) {
-        return "ignoring " + store.describe(path).replaceAll("\\p{Cntrl}", "?")
-                + ": it is not a file of a Stele backup";
+    /** The history with a state. If none has recorded a digest there, the one that may have it. */
+    public History holding(StateName state) throws IOException {
+        List<History> candidates = new ArrayList<>();
+        for (History history : histories) {
+            Lineage.Verdict verdict =
+                    history.clusterId() == state.clusterId() ? Lineage.Verdict.UNKNOWN : Lineage.Verdict.DIFFERENT;
+            for (int i = 0; i < history.series().size() && verdict == Lineage.Verdict.UNKNOWN; i++) {
+                verdict = Lineage.compare(history.series().get(i), state.index(), state.digest(), history.reading());
+            }
+            boolean isRestorable = history.spans().stream().anyMatch(span -> span.holds(state.index()));
+            if (isRestorable && verdict != Lineage.Verdict.DIFFERENT) {
+                candidates.add(verdict == Lineage.Verdict.SAME ? 0 : candidates.size(), history);
+            }
+        }
+        if (candidates.isEmpty()) {
+            throw new BackupException(directory + " lacks the state at log index " + state.index()
+                    + "; copy the first member's backup directory into it, or restore all members to a state that all"
+                    + " their directories have. It holds " + choices());
+        }
+        return candidates.get(0);
     }
 
     /** The history with a series whose name begins with {@code name}; if that is null, the only history. */
@@ -58,12 +93,15 @@ public record Catalog(String directory, List<History> histories) {
         if (matches.size() == 1) {
             return matches.get(0);
         }
-        String choices = histories.stream()
-                .map(history -> history.name() + " (" + history.summary() + ")")
-                .collect(Collectors.joining("; "));
         throw new BackupException(directory
                 + (matches.isEmpty() ? " holds no history '" + name + "'" : " holds " + histories.size() + " histories")
-                + "; choose one with --history: " + choices);
+                + "; choose one with --history: " + choices());
+    }
+
+    private String choices() {
+        return histories.stream()
+                .map(history -> history.name() + " (" + history.summary() + ")")
+                .collect(Collectors.joining("; "));
     }
 
     /** The highest revision of any history. */
@@ -75,36 +113,17 @@ public record Catalog(String directory, List<History> histories) {
                 .orElseThrow();
     }
 
-    private static History historyOf(SeriesContent content, List<History> histories, Consumer<String> warnings)
+    private static List<SeriesContent> groupOf(SeriesContent content, List<List<SeriesContent>> groups, Reading reading)
             throws IOException {
-        for (History history : histories) {
-            if (history.clusterId() == content.series().clusterId()
-                    && (continues(history, content.last(), warnings) || follows(history, content.last()))) {
-                return history;
-            }
-        }
-        histories.add(new History(new ArrayList<>()));
-        return histories.get(histories.size() - 1);
-    }
-
-    private static boolean continues(History history, BackupFile end, Consumer<String> warnings) throws IOException {
-        for (SeriesContent longer : history.series()) {
-            try {
-                if (longer.passesThrough(end)) {
-                    return true;
+        for (List<SeriesContent> group : groups) {
+            for (SeriesContent longer : group) {
+                if (longer.series().clusterId() == content.series().clusterId()
+                        && Lineage.compare(longer, content, reading) == Lineage.Verdict.SAME) {
+                    return group;
                 }
-            } catch (BackupException e) {
-                warnings.accept(e.getMessage());
             }
         }
-        return false;
-    }
-
-    /** Whether all of a history comes after a file, so that no index, revision or time has two meanings. */
-    private static boolean follows(History history, BackupFile end) {
-        List<Span> spans = history.spans();
-        BackupFile first =
-                spans.isEmpty() ? history.series().get(0).last() : spans.get(0).first();
-        return end.index() < first.index() && end.revision() <= first.revision() && end.timeMs() <= first.timeMs();
+        groups.add(new ArrayList<>());
+        return groups.get(groups.size() - 1);
     }
 }

@@ -17,6 +17,7 @@ public final class Deletions implements ChangeListener {
     private final long toMs;
     private final Consumer<Deletion> found;
     private Replay replay;
+    private long searchedIndex;
     private long seenRevision;
     private long keyCount;
     private byte[] firstKey;
@@ -30,17 +31,31 @@ public final class Deletions implements ChangeListener {
 
     /** {@code run} loads a replay into an empty store, which it then discards. */
     public void search(History history, Progress progress, Consumer<Replay> run) throws IOException {
-        long searchedIndex = -1;
-        for (Span span : history.spans()) {
-            long endIndex = span.first().timeMs() > toMs || span.endTimeMs() < fromMs ? -1 : Target.indexAt(span, toMs);
-            if (endIndex > searchedIndex) {
-                long doneIndex = searchedIndex;
-                BackupFile snapshot = Target.newest(span, each -> each.timeMs() < fromMs || each.index() <= doneIndex);
-                replay = new Replay(new Target(span, snapshot, endIndex, Target.ANY), progress).listener(this);
+        searchedIndex = -1;
+        History listed = history;
+        while (listed != null) {
+            Target searched = Fallback.run(listed, this::nextTarget, target -> {
+                keyCount = 0;
+                replay = new Replay(target, progress).listener(this);
                 run.accept(replay);
-                searchedIndex = endIndex;
+                searchedIndex = target.index();
+            });
+            listed = searched == null ? null : searched.history();
+        }
+    }
+
+    private Target nextTarget(History history) throws IOException {
+        for (Span span : history.spans()) {
+            boolean isOutside = span.first().timeMs() > toMs
+                    || span.endTimeMs() < fromMs
+                    || span.last().index() <= searchedIndex;
+            long endIndex = isOutside ? -1 : Target.indexAt(history, span, toMs);
+            if (endIndex > searchedIndex) {
+                BackupFile snapshot = Target.newest(span, each -> each.timeMs() < fromMs);
+                return new Target(history, snapshot, endIndex, Target.ANY);
             }
         }
+        return null;
     }
 
     @Override

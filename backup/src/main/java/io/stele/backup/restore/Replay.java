@@ -5,7 +5,6 @@ import io.stele.backup.BackupFile;
 import io.stele.backup.IoFailures;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.SegmentReader;
-import io.stele.backup.Series;
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.index.AbsentKeyIndex;
@@ -28,7 +27,8 @@ public final class Replay implements RestoreSource {
     private static final int ENTRIES_PER_REPORT = 256;
 
     private final Target target;
-    private final SeriesContent content;
+    private final History history;
+    private final Reading reading;
     private final Progress progress;
     private MachineLimits limits = new MachineLimits();
     private ChangeListener listener = ChangeListener.NONE;
@@ -42,7 +42,8 @@ public final class Replay implements RestoreSource {
     public Replay(Target target, Progress progress) {
         this.target = target;
         this.progress = progress;
-        content = target.span().series();
+        history = target.history();
+        reading = history.reading();
     }
 
     /** Sets the limits that the members ran with, if they are not those of a release. */
@@ -70,7 +71,7 @@ public final class Replay implements RestoreSource {
     /** Names the state and not the files, so that members may be restored from different directories. */
     @Override
     public String fingerprint() {
-        return "backup/" + content.series().clusterId() + "/" + result.index + "/" + result.term + "/" + result.digest;
+        return "backup/" + history.clusterId() + "/" + result.index + "/" + result.term + "/" + result.digest;
     }
 
     @Override
@@ -85,30 +86,30 @@ public final class Replay implements RestoreSource {
                 machine.appliedIndex(), machine.appliedTerm(), machine.revision(), machine.digestLow(), timeMs);
     }
 
-    private void loadSnapshot(PageStore store) throws IOException {
+    private void loadSnapshot(PageStore store) {
         BackupFile file = target.snapshot();
-        Series series = content.series();
-        String description = content.describe(file);
-        try (InputStream in = series.store().read(file.path(), 0);
+        String description = reading.describe(file);
+        try (InputStream in = reading.store.read(file.path(), 0);
                 SnapshotReader reader = SnapshotReader.stream(description, in)) {
-            SegmentDescriptor.requireCluster(reader.header().clusterId(), series.clusterId(), description);
+            SegmentDescriptor.requireCluster(reader.header().clusterId(), history.clusterId(), description);
             long total = reader.header().entryCount();
             new SteleSnapshotSource(reader).load(store, done -> progress.report("loading the snapshot", done, total));
-        } catch (SnapshotException e) {
-            String message = e.getMessage();
-            throw new BackupException(message.contains(description) ? message : description + ": " + message, e);
+        } catch (SnapshotException | BackupException | IOException e) {
+            String message = IoFailures.describe(e);
+            throw new UnusableFileException(
+                    file, message.contains(description) ? message : description + ": " + message, e);
         }
         machine = new StateMachine(store, new AbsentKeyIndex(), limits);
         machine.listener(listener);
         timeMs = file.timeMs();
         if (machine.appliedIndex() != file.index() || !isAt(file.revision(), file.digest())) {
-            throw new BackupException(description + " does not hold the state that its name says");
+            throw new UnusableFileException(file, description + " does not hold the state that its name says", null);
         }
     }
 
     private void applyLog(PageStore store) throws IOException {
         long from = machine.appliedIndex();
-        try (LogCursor cursor = new LogCursor(content, from)) {
+        try (LogCursor cursor = history.logAfter(from)) {
             while (machine.appliedIndex() < target.index()) {
                 SegmentReader entry = next(cursor);
                 if (machine.revision() == target.revision() && takesRevision(entry)) {
@@ -144,17 +145,23 @@ public final class Replay implements RestoreSource {
         SegmentReader entry;
         try {
             entry = cursor.next();
-        } catch (BackupException e) {
-            throw new BackupException(
-                    e.getMessage() + "; the state before it is revision " + machine.revision() + " (--to-index "
-                            + machine.appliedIndex() + ")",
-                    e);
+        } catch (UnusableFileException e) {
+            throw new UnusableFileException(e.file(), e.getMessage() + reached(), e);
         }
         if (entry == null) {
-            throw new BackupException("the segment with log index " + (machine.appliedIndex() + 1) + " is missing from "
-                    + content.series().store().describe(content.series().name()));
+            BackupFile snapshot = target.snapshot();
+            throw new UnusableFileException(
+                    snapshot,
+                    "log index " + (machine.appliedIndex() + 1) + " is missing after " + reading.describe(snapshot)
+                            + reached(),
+                    null);
         }
         return entry;
+    }
+
+    private String reached() {
+        return "; the state before it is revision " + machine.revision() + " (--to-index " + machine.appliedIndex()
+                + ")";
     }
 
     /** Without a recorded revision, any entry that can change keys counts. */
@@ -174,7 +181,8 @@ public final class Replay implements RestoreSource {
     }
 
     private void apply(SegmentReader entry) {
-        boolean isFirst = entry.before().index() == machine.appliedIndex();
+        boolean isFirst = entry.before().index() == machine.appliedIndex()
+                && entry.before().hasState();
         if (isFirst && !isAt(entry.before().revision(), entry.before().digest())) {
             throw mismatch(entry);
         }
@@ -183,8 +191,10 @@ public final class Replay implements RestoreSource {
             machine.apply(
                     entry.index(), entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length(), null);
         } catch (IllegalStateException e) {
-            throw new BackupException(
-                    content.describe(entry.file()) + " does not continue the files before it: " + e.getMessage(), e);
+            throw new UnusableFileException(
+                    entry.file(),
+                    reading.describe(entry.file()) + " does not continue the files before it: " + e.getMessage(),
+                    null);
         }
         if (entry.hasState() && !isAt(entry.revision(), entry.digest())) {
             throw mismatch(entry);
@@ -196,7 +206,10 @@ public final class Replay implements RestoreSource {
     }
 
     private BackupException mismatch(SegmentReader entry) {
-        return new BackupException(content.describe(entry.file()) + " does not continue the files before it: the digest"
-                + " differs at log index " + machine.appliedIndex() + "; one of them is from another history");
+        return new UnusableFileException(
+                entry.file(),
+                reading.describe(entry.file()) + " does not continue the files before it: the digest"
+                        + " differs at log index " + machine.appliedIndex() + "; one of them is from another history",
+                null);
     }
 }

@@ -2,53 +2,58 @@ package io.stele.backup.restore;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
+import io.stele.backup.IoFailures;
 import io.stele.backup.Point;
+import io.stele.backup.SegmentIndex;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** What one series holds, judged by the names of its files. The segments are listed one group at a time. */
 public final class SeriesContent {
     /** Segments that follow each other without a gap. */
-    private record Run(long afterIndex, BackupFile last) {}
+    record Run(long afterIndex, BackupFile last) {}
 
     private final Series series;
+    private final Reading reading;
     private final Series.Listing listing;
-    private final List<Span> spans = new ArrayList<>();
+    private final List<BackupFile> snapshots;
+    private final List<Point> idleMarks;
+    private final List<Run> runs = new ArrayList<>();
+    private final SegmentIndex segments;
     private BackupFile last;
-    private long reachedIndex;
     private long segmentCount;
     private long byteCount;
-    private long cachedGroup = -1;
-    private List<BackupFile> cachedSegments;
 
-    /** {@code warnings} is told of the files that are ignored. */
-    SeriesContent(Series series, Consumer<String> warnings) throws IOException {
+    /**
+     * The order suits a backup that members are writing to. Idle marks are read before the log, which they must not be
+     * ahead of. Snapshots are listed after it: retention deletes a snapshot before its log.
+     */
+    SeriesContent(Series series, Reading reading) throws IOException {
         this.series = series;
-        // Idle marks come first: on a live backup, they would otherwise be ahead of the segments that were listed.
-        List<Point> idleMarks = readIdleMarks(series.list(), warnings);
+        this.reading = reading;
+        idleMarks = readIdleMarks(series.list());
         listing = series.list();
+        segments = new SegmentIndex(series, listing);
         List<String> unknown = new ArrayList<>(listing.unknown());
-        List<Run> runs = readRuns(unknown);
-        unknown.forEach(path -> warnings.accept(Catalog.ignoring(series.store(), path)));
-        for (BackupFile snapshot : listing.snapshots()) {
-            add(snapshot, runs, idleMarks);
-            note(snapshot);
+        for (long group : listing.groups()) {
+            series.segments(group, unknown).forEach(this::addSegment);
         }
-        idleMarks.forEach(mark -> reachedIndex = Math.max(reachedIndex, mark.index()));
+        snapshots = series.list().snapshots();
+        snapshots.forEach(this::note);
+        unknown.forEach(reading::warnOfForeign);
     }
 
     public Series series() {
         return series;
     }
 
-    /** In log order. */
+    /** What can be restored from this series alone, in log order. */
     public List<Span> spans() {
-        return spans;
+        return new History(List.of(this), reading).spans();
     }
 
     /** The file that reaches furthest; null if there is none. */
@@ -56,13 +61,8 @@ public final class SeriesContent {
         return last;
     }
 
-    /** The highest index that any file knows of. */
-    long reachedIndex() {
-        return reachedIndex;
-    }
-
     public int snapshotCount() {
-        return listing.snapshots().size();
+        return snapshots.size();
     }
 
     public long segmentCount() {
@@ -73,113 +73,59 @@ public final class SeriesContent {
         return byteCount;
     }
 
-    Series.Listing listing() {
-        return listing;
+    public List<BackupFile> snapshots() {
+        return snapshots;
     }
 
-    String describe(BackupFile file) {
-        return series.store().describe(file.path());
+    List<Long> groups() {
+        return listing.groups();
     }
 
-    /** Of the segments with the entry after an index, the one that reaches furthest; null if there is none. */
-    BackupFile segmentAfter(long index) throws IOException {
-        if (listing.groups().isEmpty()) {
-            return null;
-        }
-        int own = listing.groupAt(index);
-        for (int position = own; position >= Math.max(0, own - 1); position--) {
-            BackupFile best = null;
-            for (BackupFile segment : segments(listing.groups().get(position))) {
-                if (segment.afterIndex() <= index && segment.index() > (best == null ? index : best.index())) {
-                    best = segment;
-                }
-            }
-            if (best != null) {
-                return best;
-            }
-        }
-        return null;
+    List<Point> idleMarks() {
+        return idleMarks;
     }
 
-    /** Whether this series provably went through the state at which another file ends. */
-    boolean passesThrough(BackupFile other) throws IOException {
-        long index = other.index();
-        List<BackupFile> files = new ArrayList<>(listing.snapshots());
-        if (!listing.groups().isEmpty()) {
-            files.addAll(segments(listing.groups().get(listing.groupAt(index))));
-        }
-        for (BackupFile file : files) {
-            if (file.index() == index) {
-                return file.revision() == other.revision() && file.digest() == other.digest();
-            }
-        }
-        try (LogCursor cursor = new LogCursor(this, index - 1)) {
-            SegmentReader entry = cursor.next();
-            return entry != null && entry.revision() == other.revision() && entry.digest() == other.digest();
-        }
+    /** In log order. */
+    List<Run> runs() {
+        return runs;
     }
 
-    private List<BackupFile> segments(long group) throws IOException {
-        if (group != cachedGroup) {
-            cachedSegments = series.segments(group);
-            cachedGroup = group;
-        }
-        return cachedSegments;
+    /** The segments that begin at an index, hold it or end there, the one that reaches furthest first. */
+    List<BackupFile> segmentsAround(long index) throws IOException {
+        boolean isLogged = runs.stream().anyMatch(run -> run.afterIndex <= index && index <= run.last.index());
+        return isLogged ? segments.around(index) : List.of();
     }
 
-    private List<Point> readIdleMarks(Series.Listing first, Consumer<String> warnings) throws IOException {
+    private List<Point> readIdleMarks(Series.Listing first) throws IOException {
         List<Point> marks = new ArrayList<>();
         for (String path : first.idleFiles()) {
             try {
                 marks.add(SegmentReader.readPoint(series.store(), series.clusterId(), path));
             } catch (BackupException | NoSuchFileException e) {
-                warnings.accept("ignoring an idle mark: " + e.getMessage());
+                reading.warn("ignoring an idle mark: " + IoFailures.describe(e));
             }
         }
         return marks;
     }
 
-    private List<Run> readRuns(List<String> unknown) throws IOException {
-        List<Run> runs = new ArrayList<>();
-        for (long group : listing.groups()) {
-            for (BackupFile segment : series.segments(group, unknown)) {
-                note(segment);
-                segmentCount++;
-                Run run = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-                if (run == null || segment.afterIndex() > run.last.index()) {
-                    runs.add(new Run(segment.afterIndex(), segment));
-                } else if (segment.index() > run.last.index()) {
-                    runs.set(runs.size() - 1, new Run(Math.min(run.afterIndex, segment.afterIndex()), segment));
-                }
-            }
+    private void addSegment(BackupFile segment) {
+        segmentCount++;
+        if (segment.revision() == 0) {
+            return; // it only marks where the log resumes, at a state that the member no longer knew
         }
-        return runs;
+        note(segment);
+        Run run = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+        if (run == null || segment.afterIndex() > run.last.index()) {
+            runs.add(new Run(segment.afterIndex(), segment));
+        } else if (segment.index() > run.last.index()) {
+            runs.set(runs.size() - 1, new Run(Math.min(run.afterIndex, segment.afterIndex()), segment));
+        }
     }
 
     private void note(BackupFile file) {
         byteCount += file.length();
         if (last == null || file.index() > last.index()) {
             last = file;
-            reachedIndex = file.index();
         }
-    }
-
-    private void add(BackupFile snapshot, List<Run> runs, List<Point> idleMarks) {
-        Span previous = spans.isEmpty() ? null : spans.get(spans.size() - 1);
-        if (previous != null && snapshot.index() <= previous.last().index()) {
-            previous.snapshots().add(snapshot);
-            return;
-        }
-        BackupFile end = snapshot;
-        for (Run run : runs) {
-            if (run.afterIndex <= end.index() && run.last.index() > end.index()) {
-                end = run.last;
-            }
-        }
-        long endTimeMs = end.timeMs();
-        for (Point mark : idleMarks) {
-            endTimeMs = end.endsAt(mark) ? Math.max(endTimeMs, mark.timeMs()) : endTimeMs;
-        }
-        spans.add(new Span(this, new ArrayList<>(List.of(snapshot)), end, endTimeMs));
     }
 }

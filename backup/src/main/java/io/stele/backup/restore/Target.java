@@ -14,24 +14,21 @@ import java.util.function.Predicate;
  * @param index the last entry to apply, unless the revision ends the replay earlier
  * @param revision no entry that goes beyond this revision is applied
  */
-public record Target(Span span, BackupFile snapshot, long index, long revision) {
+public record Target(History history, BackupFile snapshot, long index, long revision) {
     static final long ANY = Long.MAX_VALUE;
 
-    /** The newest state; refused if the cluster is known to have gone further. */
+    /** The newest state; refused if a file goes further than the last range. */
     public static Target latest(History history) {
-        List<History.Range> ranges = history.ranges();
-        List<Gap> gaps = history.gaps();
-        if (ranges.isEmpty() || gaps.size() == ranges.size()) {
+        List<Span> spans = history.spans();
+        if (spans.isEmpty() || !spans.get(spans.size() - 1).holds(history.last().index())) {
             throw missing(history, "the newest state", gap -> gap.before() == null);
         }
-        return atIndex(history, ranges.get(ranges.size() - 1).last().index());
+        return atIndex(history, history.last().index());
     }
 
     /** The state after a log entry. */
     public static Target atIndex(History history, long index) {
-        Span span = furthest(
-                history,
-                each -> each.first().index() <= index && index <= each.last().index());
+        Span span = furthest(history, each -> each.holds(index));
         if (span == null) {
             throw missing(
                     history,
@@ -39,7 +36,7 @@ public record Target(Span span, BackupFile snapshot, long index, long revision) 
                     gap -> gap.after().index() < index
                             && (gap.before() == null || index < gap.before().index()));
         }
-        return new Target(span, newest(span, snapshot -> snapshot.index() <= index), index, ANY);
+        return new Target(history, newest(span, snapshot -> snapshot.index() <= index), index, ANY);
     }
 
     /** The last state with this revision: it includes the changes to leases, users and indexes before the next one. */
@@ -56,7 +53,7 @@ public record Target(Span span, BackupFile snapshot, long index, long revision) 
                             && (gap.before() == null || revision < gap.before().revision()));
         }
         BackupFile snapshot = newest(span, each -> each.revision() <= revision);
-        return new Target(span, snapshot, span.last().index(), revision);
+        return new Target(history, snapshot, span.last().index(), revision);
     }
 
     /** The last state that some member had applied by this time. */
@@ -64,7 +61,7 @@ public record Target(Span span, BackupFile snapshot, long index, long revision) 
         long index = -1;
         for (Span span : history.spans()) {
             if (span.first().timeMs() <= timeMs && timeMs <= span.endTimeMs()) {
-                index = Math.max(index, indexAt(span, timeMs));
+                index = Math.max(index, indexAt(history, span, timeMs));
             }
         }
         if (index < 0) {
@@ -77,22 +74,41 @@ public record Target(Span span, BackupFile snapshot, long index, long revision) 
         return atIndex(history, index);
     }
 
-    /** Skips whole segments by their names, and then reads entries up to the first one that is too late. */
-    static long indexAt(Span span, long timeMs) throws IOException {
+    /**
+     * Skips whole segments by their names, and then reads entries up to the first one that is too late. Members date an
+     * entry differently, so each copy of it counts.
+     */
+    static long indexAt(History history, Span span, long timeMs) throws IOException {
         long index = newest(span, snapshot -> snapshot.timeMs() <= timeMs).index();
-        BackupFile segment = span.series().segmentAfter(index);
-        while (segment != null && segment.timeMs() <= timeMs) {
-            index = segment.index();
-            segment = span.series().segmentAfter(index);
-        }
-        try (LogCursor cursor = new LogCursor(span.series(), index)) {
-            for (SegmentReader entry = cursor.next();
-                    entry != null && entry.timeMs() <= timeMs;
-                    entry = cursor.next()) {
-                index = entry.index();
+        for (long before = -1; before < index; ) {
+            before = index;
+            for (BackupFile segment : LogCursor.segmentsAfter(history.series(), before)) {
+                index = segment.timeMs() <= timeMs ? Math.max(index, segment.index()) : index;
             }
+            index = index > before ? index : readUntil(history, before, timeMs);
         }
         return Math.min(index, span.last().index());
+    }
+
+    private static long readUntil(History history, long afterIndex, long timeMs) throws IOException {
+        long furthest = afterIndex;
+        boolean isEndSeen = false;
+        UnusableFileException failure = null;
+        for (SeriesContent content : history.series()) {
+            try (LogCursor cursor = new LogCursor(List.of(content), history.reading(), afterIndex)) {
+                SegmentReader entry = cursor.next();
+                for (; entry != null && entry.timeMs() <= timeMs; entry = cursor.next()) {
+                    furthest = Math.max(furthest, entry.index());
+                }
+                isEndSeen |= entry != null;
+            } catch (UnusableFileException e) {
+                failure = e;
+            }
+        }
+        if (failure != null && !isEndSeen && furthest == afterIndex) {
+            throw failure;
+        }
+        return furthest;
     }
 
     private static Span furthest(History history, Predicate<Span> covers) {
@@ -108,10 +124,17 @@ public record Target(Span span, BackupFile snapshot, long index, long revision) 
     }
 
     private static BackupException missing(History history, String what, Predicate<Gap> hides) {
+        List<Span> spans = history.spans();
+        String newest =
+                spans.isEmpty() ? "" : "; " + upTo(spans.get(spans.size() - 1).last());
         return new BackupException(history.gaps().stream()
                 .filter(hides)
-                .map(gap -> what + " is in a gap of the backup: " + gap.describe())
+                .map(gap -> what + " is in a gap of the backup: " + gap.describe() + "; " + upTo(gap.after()))
                 .findFirst()
-                .orElse(what + " is not in the backup, which holds " + history.summary()));
+                .orElse(what + " is not in the backup, which holds " + history.summary() + newest));
+    }
+
+    private static String upTo(BackupFile last) {
+        return "--to-index " + last.index() + " restores revision " + last.revision();
     }
 }

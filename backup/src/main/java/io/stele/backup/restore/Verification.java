@@ -6,15 +6,21 @@ import io.stele.backup.IoFailures;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Proves that a history can be restored: reads every file, and replays from each snapshot to the next. */
 public final class Verification {
+    private static final int ATTEMPTS_MAX = 20;
+
     private final Progress progress;
     private final Consumer<Replay> run;
     private final List<String> problems = new ArrayList<>();
+    private final Set<BackupFile> damaged = new HashSet<>();
 
     /** {@code run} loads a replay into an empty store, which it then discards. */
     public Verification(Progress progress, Consumer<Replay> run) {
@@ -22,66 +28,100 @@ public final class Verification {
         this.run = run;
     }
 
-    /** One line for each gap and each bad file; none if all is well. */
-    public List<String> problemsOf(History history) throws IOException {
+    /** One line for each gap and each bad file; none if all is well. Files that expire meanwhile are no problem. */
+    public List<String> problemsOf(History listed) throws IOException {
+        History history = listed;
+        for (int count = 0; count < ATTEMPTS_MAX; count++) {
+            if (check(history)) {
+                return List.copyOf(problems);
+            }
+            history = history.relisted();
+        }
+        return List.of("the snapshots of " + history.name() + " expire faster than they can be verified");
+    }
+
+    /** Returns false if nothing was left to replay. */
+    private boolean check(History history) throws IOException {
         problems.clear();
+        damaged.clear();
         if (history.spans().isEmpty()) {
             problems.add(history.name() + " has no snapshot, so nothing can be restored");
         }
         history.gaps().forEach(gap -> problems.add("gap: " + gap.describe()));
         for (SeriesContent content : history.series()) {
-            List<String> damaged = readSegments(content);
-            content.spans().forEach(span -> replay(span, damaged));
+            readSegments(content);
         }
-        return List.copyOf(problems);
+        boolean isChecked = history.spans().isEmpty();
+        for (Span span : history.spans()) {
+            List<BackupFile> snapshots = span.snapshots();
+            for (int i = 0; i < snapshots.size(); i++) {
+                isChecked |= replay(
+                        history, snapshots.get(i), i + 1 < snapshots.size() ? snapshots.get(i + 1) : span.last());
+            }
+        }
+        return isChecked;
     }
 
-    /** Also covers the segments that a replay passes over, because others overlap them. Returns the bad ones. */
-    private List<String> readSegments(SeriesContent content) throws IOException {
+    /** Also covers the segments that a replay passes over, because others overlap them. */
+    private void readSegments(SeriesContent content) throws IOException {
         Series series = content.series();
-        List<String> damaged = new ArrayList<>();
+        BackupFile previous = null;
         long done = 0;
-        for (long group : content.listing().groups()) {
+        for (long group : content.groups()) {
             for (BackupFile file : series.segments(group)) {
                 progress.report("reading the log", done++, content.segmentCount());
-                String problem = problemOf(series, file);
+                String problem = problemOf(series, file, previous);
+                previous = problem == null ? file : null;
                 if (problem != null) {
                     problems.add(problem);
-                    damaged.add(content.describe(file));
+                    damaged.add(file);
                 }
             }
         }
-        return damaged;
     }
 
-    private static String problemOf(Series series, BackupFile file) {
+    private static String problemOf(Series series, BackupFile file, BackupFile previous) {
+        String name = series.store().describe(file.path());
         try (SegmentReader reader = new SegmentReader(series.store(), series.clusterId(), file)) {
-            while (reader.next()) {
-                // each chunk is verified
-            }
+            do {
+                if (previous != null && reader.contradicts(previous)) {
+                    return name + " does not continue the files before it; one of them is from another history";
+                }
+            } while (reader.next());
             return null;
         } catch (BackupException e) {
             return e.getMessage();
+        } catch (NoSuchFileException e) {
+            return null; // the replay misses it, unless it has expired
         } catch (IOException e) {
-            return "cannot read " + series.store().describe(file.path()) + ": " + IoFailures.describe(e);
+            return "cannot read " + name + ": " + IoFailures.describe(e);
         }
     }
 
-    private void replay(Span span, List<String> damaged) {
-        List<BackupFile> snapshots = span.snapshots();
-        for (int i = 0; i < snapshots.size(); i++) {
-            BackupFile end = i + 1 < snapshots.size() ? snapshots.get(i + 1) : span.last();
-            Replay replay = new Replay(new Target(span, snapshots.get(i), end.index(), Target.ANY), progress);
-            try {
-                run.accept(replay);
-                if (replay.result().digest() != end.digest() || replay.result().revision() != end.revision()) {
-                    problems.add(span.series().describe(end) + " differs from the state that the log before it yields");
-                }
-            } catch (BackupException e) {
-                if (damaged.stream().noneMatch(e.getMessage()::contains)) {
-                    problems.add(e.getMessage());
-                }
+    /** Returns false if the snapshot has expired. */
+    private boolean replay(History history, BackupFile snapshot, BackupFile end) throws IOException {
+        Replay replay = new Replay(new Target(history, snapshot, end.index(), Target.ANY), progress);
+        try {
+            run.accept(replay);
+            if (replay.result().digest() != end.digest() || replay.result().revision() != end.revision()) {
+                problems.add(history.reading().describe(end) + " differs from the state that the log before it yields");
             }
+        } catch (BackupException e) {
+            if (isGone(history, snapshot)) {
+                return false;
+            }
+            if (!(e instanceof UnusableFileException unusable && damaged.contains(unusable.file()))) {
+                problems.add(e.getMessage());
+            }
+        }
+        return true;
+    }
+
+    private static boolean isGone(History history, BackupFile snapshot) throws IOException {
+        try {
+            return !history.reading().store.list(snapshot.directory()).contains(snapshot.name());
+        } catch (NoSuchFileException e) {
+            return true;
         }
     }
 }

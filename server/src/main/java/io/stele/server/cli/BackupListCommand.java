@@ -68,6 +68,7 @@ final class BackupListCommand implements Callable<Integer> {
                 task.print("  gap: " + gaps.get(i).describe());
             }
         }
+        history.shortfall().ifPresent(line -> task.print("  note: " + line));
         if (ranges.isEmpty()) {
             task.print("  nothing is restorable: there is no snapshot yet");
         }

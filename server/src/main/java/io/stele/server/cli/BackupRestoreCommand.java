@@ -1,8 +1,11 @@
 package io.stele.server.cli;
 
+import io.stele.backup.BackupException;
 import io.stele.backup.restore.Catalog;
+import io.stele.backup.restore.Fallback;
 import io.stele.backup.restore.History;
 import io.stele.backup.restore.Replay;
+import io.stele.backup.restore.StateName;
 import io.stele.backup.restore.Target;
 import io.stele.backup.restore.Times;
 import io.stele.backup.snapshot.RestoreSource;
@@ -43,12 +46,19 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(
             names = "--to-time",
             paramLabel = "TIME",
-            description = "Restore the state at this time, such as 2026-03-01T14:05:00Z, '2026-03-01 14:05' or 14:05."
-                    + " Without an offset it is in this host's time zone.")
+            description =
+                    "Restore the state at this time, such as 2026-03-01T14:05:00Z, '2026-03-01 14:05 +0200', 14:05"
+                            + " or the output of date. Without a zone it is in this host's.")
     private String toTime;
 
     @Option(names = "--to-index", paramLabel = "INDEX", description = "Restore the state after this log entry.")
     private Long toIndex;
+
+    @Option(
+            names = "--to-state",
+            paramLabel = "STATE",
+            description = "Restore the state that the restore of another member has printed. Needs no --history.")
+    private String toState;
 
     @Mixin
     private RestoreOptions member;
@@ -75,7 +85,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     /** Members that were restored with different revisions must not form a cluster. */
-    private record Bumped(Replay replay, LongUnaryOperator bump) implements RestoreSource {
+    private record Bumped(Replay replay, LongUnaryOperator bump, StateName expected) implements RestoreSource {
         @Override
         public String fingerprint() {
             return replay.fingerprint() + "/" + amount();
@@ -84,6 +94,10 @@ final class BackupRestoreCommand implements Callable<Integer> {
         @Override
         public void load(PageStore store) {
             replay.load(store);
+            if (expected != null && replay.result().digest() != expected.digest()) {
+                throw new BackupException("this backup has another history at log index " + expected.index()
+                        + "; copy the first member's backup directory into it");
+            }
         }
 
         long amount() {
@@ -93,30 +107,51 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (Stream.of(toRevision, toTime, toIndex).filter(Objects::nonNull).count() > 1) {
-            throw new ConfigException("use only one of --to-revision, --to-time and --to-index");
+        if (Stream.of(toRevision, toTime, toIndex, toState)
+                        .filter(Objects::nonNull)
+                        .count()
+                > 1) {
+            throw new ConfigException("use only one of --to-revision, --to-time, --to-index and --to-state");
         }
         boolean bumps = bumpRevision == null || bumpRevision > 0;
         if (!bumps && (bumpRevision < 0 || markCompacted)) {
             throw new ConfigException("--bump-revision must not be negative, and --mark-compacted needs it positive");
         }
         Long timeMs = toTime == null ? null : BackupSelection.timeMs("--to-time", toTime);
+        StateName state = state();
         member.check();
         try (LongTask task = new LongTask(spec.commandLine())) {
             Catalog catalog = backup.read(task::warn);
-            History history = backup.one(catalog);
-            Replay replay = new Replay(target(history, timeMs), task);
+            History history = state == null ? backup.one(catalog) : catalog.holding(state);
             long nextRevision = (catalog.revisionMax() / REVISION_STEP + 2) * REVISION_STEP;
-            Bumped source =
-                    new Bumped(replay, revision -> bumpRevision == null ? nextRevision - revision : bumpRevision);
-            String summary = member.restore(source, source.bump, bumps);
-            Replay.Result reached = replay.result();
-            task.print("replayed to revision " + reached.revision() + ", applied at " + Times.format(reached.timeMs()));
-            task.print(summary);
-            task.print("to restore other members to the same state: --history " + history.name() + " --to-index "
-                    + reached.index() + " --bump-revision " + source.amount());
+            LongUnaryOperator bump = revision -> bumpRevision == null ? nextRevision - revision : bumpRevision;
+            if (toRevision == null && toTime == null && toIndex == null && state == null) {
+                history.shortfall().ifPresent(task::warn);
+            }
+            Fallback.run(
+                    history,
+                    listed -> state == null ? target(listed, timeMs) : Target.atIndex(listed, state.index()),
+                    target -> restore(new Bumped(new Replay(target, task), bump, state), history, bumps, task));
         }
         return 0;
+    }
+
+    private void restore(Bumped source, History history, boolean marksCompacted, LongTask task) throws IOException {
+        String summary = member.restore(source, source.bump, marksCompacted);
+        Replay.Result reached = source.replay.result();
+        task.print("replayed to revision " + reached.revision() + ", applied at " + Times.format(reached.timeMs()));
+        task.print(summary);
+        task.print("to restore other members to the same state: --to-state "
+                + new StateName(history.clusterId(), reached.index(), reached.digest()) + " --bump-revision "
+                + source.amount());
+    }
+
+    private StateName state() {
+        try {
+            return toState == null ? null : StateName.parse(toState);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("--to-state: " + e.getMessage());
+        }
     }
 
     private Target target(History history, Long timeMs) throws IOException {

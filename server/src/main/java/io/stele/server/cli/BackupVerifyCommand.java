@@ -41,6 +41,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
             for (History history : backup.all(backup.read(task::warn))) {
                 List<String> problems = verification.problemsOf(history);
                 problems.forEach(task::warn);
+                history.shortfall().ifPresent(task::warn);
                 if (problems.isEmpty()) {
                     task.print("verified " + history.name() + ": " + history.summary());
                 } else {

@@ -96,7 +96,7 @@ public final class NodeAgent implements Agent {
 
         long nowNs = time.advance();
         SnapshotSenders snapshots = new SnapshotSenders(
-                config, log, state, peers, diagnostics.counters().snapshots(), nowNs);
+                config, log, state, peers, diagnostics.counters().snapshots(), backup, nowNs);
         sender = new RaftSender(
                 log, state, peers, snapshots, diagnostics.counters().roundTrips());
         applier =

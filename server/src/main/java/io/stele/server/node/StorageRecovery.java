@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.backup.agent.Bookmark;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MemberRecord;
@@ -102,6 +103,7 @@ final class StorageRecovery implements AutoCloseable {
         openLogAndState();
         metadata.beginIncarnationAfter(metadata.incarnation());
         if (config.cluster().forcesNew()) {
+            forkBackup();
             new ForceNewCluster(metadata, wal, state).begin();
         }
         bootstrap();
@@ -109,6 +111,14 @@ final class StorageRecovery implements AutoCloseable {
         wal.releaseTo(appliedIndex(), Math.max(context.walRetainedBytes, backupBytes));
         SpaceGuard space = new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener);
         return new Recovered(identity, metadata, wal, exchange, state, space, seedMembers, appliedIndex());
+    }
+
+    /** The lost members may have backed up other entries than this one is about to apply. */
+    private void forkBackup() {
+        if (context.files.exists(Bookmark.NAME)) {
+            context.files.delete(Bookmark.NAME);
+            context.files.create(Bookmark.NAME, 0).close();
+        }
     }
 
     /** Closes what was opened; for a start that fails. */

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stele.backup.BackupStore;
 import io.stele.backup.DirectoryStore;
 import io.stele.backup.agent.BackupLimits;
+import io.stele.backup.agent.Bookmark;
 import io.stele.backup.restore.Catalog;
+import io.stele.backup.restore.Fallback;
 import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
@@ -42,6 +44,8 @@ final class BackupFixture {
     SimCluster cluster;
     boolean isShared = true;
     boolean isFull;
+    boolean damagesSnapshots;
+    long intervalMs = INTERVAL_MS;
     long snapshotIntervalMs = Long.MAX_VALUE;
     long retentionMs;
     int retentionCount;
@@ -132,6 +136,12 @@ final class BackupFixture {
         return run(new Replay(target, Progress.NONE), check);
     }
 
+    Replay.Result restoreWithFallback(Fallback.Plan plan) throws IOException {
+        List<Replay.Result> results = new ArrayList<>();
+        Fallback.run(history(), plan, target -> results.add(restore(target)));
+        return results.get(0);
+    }
+
     static Replay.Result run(Replay replay, Consumer<StateMachine> check) {
         try (PageStore store = PageStore.open(new SimDisk().mount(), new PageStoreContext().regionBytes(1 << 20))) {
             replay.load(store);
@@ -145,16 +155,20 @@ final class BackupFixture {
     }
 
     private BackupContext context(String member) {
-        Path data = root.resolve("data-" + member);
+        Path data = root.resolve("data-" + member + (earlierClustersMs == 0 ? "" : "-" + earlierClustersMs));
         try {
             Files.createDirectories(data);
+            if (cluster != null && cluster.forcesNew) { // the node does this to its simulated disk
+                Files.write(data.resolve(Bookmark.NAME), new byte[0]);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         Path directory = directoryOf(member);
         return new BackupContext(
-                new BackupConfig(directory, INTERVAL_MS, snapshotIntervalMs, retentionMs, retentionCount, walBytes),
+                new BackupConfig(directory, intervalMs, snapshotIntervalMs, retentionMs, retentionCount, walBytes),
                 new FillableStore(DirectoryStore.forMember(directory, data)),
+                Bookmark.in(data),
                 this::nowMs,
                 new BackupLimits(4096, 4096, 64 * 1024, 4, recentStates, 64, 1L << 30));
     }
@@ -201,6 +215,9 @@ final class BackupFixture {
                 @Override
                 public void publish(String file) throws IOException {
                     output.publish(file);
+                    if (damagesSnapshots && file.endsWith(".snap")) {
+                        BackupRepairTest.damage(Path.of(real.describe(file)), false);
+                    }
                 }
 
                 @Override

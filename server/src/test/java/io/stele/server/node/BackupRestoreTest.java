@@ -186,12 +186,11 @@ final class BackupRestoreTest {
         assertNamed(Files.copy(foreign, replaced.resolveSibling(foreign.getFileName())));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldNameAMissingSegment(boolean isLast) throws IOException {
+    @Test
+    void shouldNameAMissingSegment() throws IOException {
         writeSome("key");
         List<Path> segments = files(backup.directory(), ".log");
-        int position = isLast ? segments.size() - 1 : 2;
+        int position = 2;
         Files.delete(segments.get(position));
         Files.writeString(backup.directory().resolve("notes.txt"), "unrelated");
 

@@ -5,7 +5,6 @@ import io.stele.backup.BackupFile;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
 import io.stele.backup.restore.Catalog;
-import io.stele.backup.restore.Gap;
 import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
@@ -23,7 +22,6 @@ import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -36,16 +34,10 @@ final class BackupCheck {
     private static final int RESTORES_PER_HISTORY = 2;
     private static final int REGION_BYTES = 1024 * 1024;
 
-    /** After a snapshot install, a member waits four intervals for its missing entries, and then starts again. */
-    private static final int RESUME_INTERVALS = 6;
-
-    private record Install(int member, long timeMs) {}
-
     final SimBackupDirectory shared = new SimBackupDirectory();
 
     private final ClusterWorld world;
     private final LongArrayList appliedMs = new LongArrayList();
-    private final List<Install> installs = new ArrayList<>();
     private long cycleBeganMs;
 
     /** Found inside the agent, which catches all exceptions. */
@@ -68,10 +60,6 @@ final class BackupCheck {
     /** The next entry was applied for the first time. */
     void onApplied() {
         appliedMs.addLong(cycleBeganMs);
-    }
-
-    void onInstalled(SimMember member) {
-        installs.add(new Install(member.number, timeMs()));
     }
 
     void onPublished(SimBackupDirectory directory, String path) {
@@ -116,6 +104,7 @@ final class BackupCheck {
                 check(history);
             }
             checkCoverage(histories, lastIndex);
+            restoreUnderClients(histories, members.get(0));
         } catch (IOException | BackupException e) {
             throw new Violation("backup", e.getMessage(), e);
         }
@@ -174,9 +163,7 @@ final class BackupCheck {
                 || options.expires()
                 || world.options.rotMax > 0
                 || world.options.injects(ClusterFault.FULL_DISK);
-        boolean hasUnexplainedGap =
-                histories.stream().flatMap(history -> history.gaps().stream()).anyMatch(gap -> !isExplained(gap));
-        if (!mayHaveGap && (hasUnexplainedGap || histories.size() > 1)) {
+        if (!mayHaveGap && (hasGap || histories.size() > 1)) {
             fail("it is not one history without a gap: "
                     + histories.stream()
                             .map(history -> history.summary() + " " + history.gaps())
@@ -185,20 +172,14 @@ final class BackupCheck {
         world.coverage.note(hasGap ? Sometimes.BACKUP_HAD_GAP : Sometimes.BACKUP_HAD_NO_GAP);
     }
 
-    /** Members with directories of their own can commit entries that none backs up, if two have just lost their WAL. */
-    private boolean isExplained(Gap gap) {
-        BackupOptions options = world.options.backup;
-        if (options.isShared || gap.before() == null) {
-            return false;
-        }
-        long fromMs = gap.after().timeMs() - RESUME_INTERVALS * options.config.intervalMs();
-        long memberCount = installs.stream()
-                .filter(install -> install.timeMs() >= fromMs
-                        && install.timeMs() <= gap.before().timeMs())
-                .map(Install::member)
-                .distinct()
-                .count();
-        return memberCount >= 2;
+    private void restoreUnderClients(List<History> histories, SimMember member) {
+        SplittableRandom random = world.random(Decision.BACKUP, -4);
+        List<History> restorable =
+                histories.stream().filter(history -> !history.spans().isEmpty()).toList();
+        History history = restorable.get(random.nextInt(restorable.size()));
+        Span span = history.spans().get(random.nextInt(history.spans().size()));
+        long index = random.nextLong(span.first().index(), span.last().index() + 1);
+        new RestoreCheck(world, member).run(Target.atIndex(history, index));
     }
 
     private void restore(Replay replay) {

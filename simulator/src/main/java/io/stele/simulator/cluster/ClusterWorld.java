@@ -268,7 +268,6 @@ public final class ClusterWorld {
     void onInstalled(SimMember member, long logIndex) {
         log(member + ": installed a snapshot as of entry " + logIndex);
         coverage.note(Sometimes.SNAPSHOT_INSTALLED);
-        backups.onInstalled(member);
         if (member.node().machine().indexes().catalog().byteCount() > 0) {
             coverage.note(Sometimes.INDEX_IN_SNAPSHOT);
         }

@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.backup.agent.Bookmark;
 import io.stele.server.node.Node;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupStatus;
@@ -9,7 +10,7 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 
 /** Runs one member's backup agent, and makes its destination fail, fill up, vanish and hang. */
-final class MemberBackup implements SimBackupDirectory.Observer {
+final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storage {
     private static final int STEPS_PER_FAULT = 60;
     private static final int CALLS_PER_ERROR = 200;
 
@@ -23,6 +24,8 @@ final class MemberBackup implements SimBackupDirectory.Observer {
     private final BackupOptions options;
     private final SplittableRandom random;
     private final int slot;
+    private String bookmark;
+    private String syncedBookmark;
     private long missingUntilNs;
     private long fullUntilNs;
     private long hangsUntilNs;
@@ -37,12 +40,14 @@ final class MemberBackup implements SimBackupDirectory.Observer {
     }
 
     BackupContext context() {
-        return new BackupContext(options.config, directory.mountedBy(this), world.backups::timeMs, options.limits);
+        return new BackupContext(
+                options.config, directory.mountedBy(this), this, world.backups::timeMs, options.limits);
     }
 
     void onOpened(Node node) {
         node.backupFeed().wakers(() -> member.wake(world.time.nanoTime()), this::wake);
         hangsUntilNs = 0;
+        bookmark = random.nextBoolean() ? bookmark : syncedBookmark;
         wake();
     }
 
@@ -64,6 +69,17 @@ final class MemberBackup implements SimBackupDirectory.Observer {
     @Override
     public void onPublished(SimBackupDirectory files, String file) {
         world.backups.onPublished(files, file);
+    }
+
+    @Override
+    public String read() {
+        return bookmark;
+    }
+
+    @Override
+    public void write(String line, boolean syncs) {
+        bookmark = line;
+        syncedBookmark = syncs ? line : syncedBookmark;
     }
 
     private boolean isInjecting() {

@@ -144,7 +144,7 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
     }
 
     /** Sets the session and sequence number of the first message.  */
-    RequestWriter numbered(long sessionId, long sequence) {
+    public RequestWriter numbered(long sessionId, long sequence) {
         setSequence(sessionId, sequence);
         return this;
     }

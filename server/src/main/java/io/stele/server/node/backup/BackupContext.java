@@ -3,17 +3,20 @@ package io.stele.server.node.backup;
 import io.stele.backup.BackupStore;
 import io.stele.backup.agent.AgentContext;
 import io.stele.backup.agent.BackupLimits;
+import io.stele.backup.agent.Bookmark;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.node.state.NodeIdentity;
 import org.agrona.concurrent.EpochClock;
 
 /** The environment of a member's continuous backup. The wall clock only labels what is backed up. */
-public record BackupContext(BackupConfig config, BackupStore store, EpochClock wallClock, BackupLimits limits) {
+public record BackupContext(
+        BackupConfig config, BackupStore store, Bookmark.Storage bookmark, EpochClock wallClock, BackupLimits limits) {
     public AgentContext forAgent(NodeIdentity identity) {
         return new AgentContext(
                 identity.clusterId(),
                 identity.memberId(),
                 store,
+                bookmark,
                 wallClock,
                 limits,
                 config.intervalMs(),

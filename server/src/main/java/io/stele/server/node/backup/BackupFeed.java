@@ -38,6 +38,15 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     /** An agent that completes no step for this long counts as failing. */
     private static final long STUCK_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The longest that a follower's snapshot waits for the backup. */
+    private static final long HOLD_NS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** It does not wait for an agent that has completed no step for this long. An idle one takes a step each second. */
+    private static final long HOLD_SILENT_NS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /** A step of the verification that took longer has waited for the destination, which costs the node nothing. */
+    private static final long CHARGED_NS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+
     private static final long RESTING_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** The WAL that is kept for a backup takes at most a quarter of the space that it could use. */
@@ -45,6 +54,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
 
     private final NodeCall logCall = new NodeCall();
     private final NodeCall snapshotCall = new NodeCall();
+    private final NodeCall verifyCall = new NodeCall();
     private final BackupProgress progress;
     private final BackupContext context;
     private final NodeIdentity identity;
@@ -58,6 +68,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     private final EntryView entry = new EntryView();
     private final Checksum checksum = new Checksum();
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
+    private Wakeable agentWaker = Wakeable.NEVER_ASLEEP;
     private MachineView machine;
     private long markedIndex;
     private long restorableNs;
@@ -94,6 +105,8 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     /** Sets how the two threads are woken; call it before they start. */
     public void wakers(Wakeable node, Wakeable agent) {
         waker = node;
+        agentWaker = agent;
+        verifyCall.wakers(node::wake, agent::wake);
         logCall.wakers(node::wake, agent::wake);
         snapshotCall.wakers(node::wake, agent::wake);
     }
@@ -124,7 +137,8 @@ public final class BackupFeed implements BackupHooks, BackupSource {
 
     @Override
     public int doBackgroundWork(long nowNs) {
-        if (!snapshotCall.isRequested()) {
+        NodeCall call = snapshotCall.isRequested() ? snapshotCall : verifyCall;
+        if (!call.isRequested()) {
             return 0;
         }
         if (!budget.allows(BackgroundBudget.Task.BACKUP, nowNs)) {
@@ -136,7 +150,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         }
         mark();
         long beginNs = clock.nanoTime();
-        snapshotCall.serve();
+        call.serve();
         budget.charge(BackgroundBudget.Task.BACKUP, beginNs, clock.nanoTime());
         return 1;
     }
@@ -149,12 +163,16 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         }
     }
 
-    /** The last backed-up entry stays, so that a restarted member can recognize its series by it. */
+    /**
+     * The last backed-up entry stays, so that a restarted member can recognize its series by it. After a snapshot
+     * install all entries stay, because the backup resumes with the first of them.
+     */
     @Override
     public long releasableIndex() {
         long tipIndex = progress.tipIndex;
         long releasedIndex = log.reader().firstIndex() - 1;
-        if (tipIndex == BackupProgress.UNKNOWN) {
+        if (tipIndex == BackupProgress.UNKNOWN
+                || (tipIndex < releasedIndex && releasedIndex <= machine.installedIndex())) {
             return releasedIndex;
         }
         return tipIndex < releasedIndex ? Long.MAX_VALUE : Math.max(releasedIndex, tipIndex - 1);
@@ -164,6 +182,26 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     public long walBytesMax() {
         long share = state.diskFreeBytes() / DISK_SHARE + log.walBytes() / DISK_SHARE;
         return state.isDiskFull() ? 0 : Math.min(context.config().walBytesMax(), share);
+    }
+
+    /**
+     * Followers never apply the entries that a snapshot covers, and this member may itself be sent one later. Those
+     * entries could then be in no backup, so they are backed up first, unless the destination fails or hangs.
+     */
+    @Override
+    public boolean holdsSnapshot(long logIndex, long sinceNs, long nowNs) {
+        if (progress.tipIndex >= logIndex
+                || progress.problem != null
+                || nowNs - sinceNs >= HOLD_NS_MAX
+                || nowNs - progress.aliveNs >= HOLD_SILENT_NS_MAX) {
+            return false;
+        }
+        if (progress.urgentIndex < logIndex) {
+            progress.urgentIndex = logIndex;
+            agentWaker.wake();
+        }
+        waker.sleepAtMost(RESTING_SLEEP_NS);
+        return true;
     }
 
     @Override
@@ -183,9 +221,11 @@ public final class BackupFeed implements BackupHooks, BackupSource {
                 isRestorable && !isBehind ? 0 : Math.max(1, Math.max(logLagMs, snapshotLagMs)),
                 progress.restorableRevision,
                 progress.snapshotTimeMs,
+                progress.verifiedTimeMs,
                 progress.writtenBytes.get(),
                 progress.errorCount.get(),
-                progress.gapCount.get());
+                progress.gapCount.get(),
+                progress.damagedCount.get());
     }
 
     @Override
@@ -196,6 +236,18 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     @Override
     public NodeCall snapshotCall() {
         return snapshotCall;
+    }
+
+    @Override
+    public NodeCall verifyCall() {
+        return verifyCall;
+    }
+
+    @Override
+    public Void chargeVerification(long stepNs) {
+        long nowNs = clock.nanoTime();
+        budget.charge(BackgroundBudget.Task.BACKUP, nowNs - Math.min(stepNs, CHARGED_NS_MAX), nowNs);
+        return null;
     }
 
     @Override
@@ -213,13 +265,16 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         long walAfterIndex = log.reader().firstIndex() - 1;
         Point applied = point(marks.count() - 1);
         boolean startsAtPin = pinned != null && !isPinnedInUse && pinnedPoint.index() >= walAfterIndex;
+        Point start = startsAtPin ? pinnedPoint : applied;
         return new NodeView(
                 tips.stream().map(this::relation).toList(),
                 raft.isLeader(),
                 isCurrent,
                 isCurrent && applied.index() >= raft.commitIndex(),
                 applied,
-                startsAtPin ? pinnedPoint : applied,
+                start,
+                earlier(Math.max(walAfterIndex, machine.installedIndex()), start),
+                machine.installedIndex(),
                 walAfterIndex,
                 context.wallClock().time());
     }
@@ -260,11 +315,11 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     }
 
     @Override
-    public Pinned beginSnapshot(long preferredIndex) {
+    public Pinned beginSnapshot(long earliestIndex) {
         if (!hasState()) {
             return null;
         }
-        if (pinned == null || isPinnedInUse || pinnedPoint.index() != preferredIndex) {
+        if (pinned == null || isPinnedInUse || pinnedPoint.index() < earliestIndex) {
             unpin();
             pin();
         }
@@ -336,6 +391,19 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         return new Point(index, term, marks.revision(mark), marks.digest(mark), marks.timeMs(mark), checksumAt(index));
     }
 
+    /** The state at an index, as far as it is remembered, unless a later point is at that index too. */
+    private Point earlier(long index, Point later) {
+        return index >= later.index()
+                ? later
+                : new Point(
+                        index,
+                        log.termAt(index),
+                        recent.revision(index),
+                        recent.digest(index),
+                        later.timeMs(),
+                        checksumAt(index));
+    }
+
     /** 0 if the WAL does not hold the entry. */
     private int checksumAt(long index) {
         if (index < log.reader().firstIndex() || index > log.appendedIndex()) {
@@ -354,7 +422,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         if (term >= 0 && term != tip.term()) {
             return Relation.DIFFERENT;
         }
-        if (recent.contains(index)) {
+        if (recent.contains(index) && tip.hasState()) {
             boolean isSame = recent.digest(index) == tip.digest() && recent.revision(index) == tip.revision();
             return isSame ? Relation.SAME : Relation.DIFFERENT;
         }

@@ -15,7 +15,7 @@ final class BackupReport {
         page.gauge("stele_backup_enabled", "1 if this member has --backup-dir.", backup.isEnabled() ? 1 : 0);
         page.gauge(
                 "stele_backup_failing",
-                "1 while the backup directory is missing, full, failing or hanging.",
+                "1 while the backup directory is missing, full, failing, hanging or damaged.",
                 backup.problem() == null ? 0 : 1);
         page.family("stele_backup_lag_seconds", "Age of the oldest write that cannot be restored.", MetricType.GAUGE)
                 .seconds(TimeUnit.MILLISECONDS.toNanos(backup.lagMs()));
@@ -24,6 +24,11 @@ final class BackupReport {
                 "stele_backup_snapshot_timestamp_seconds",
                 "Time of the state in the backup's newest snapshot.",
                 TimeUnit.MILLISECONDS.toSeconds(backup.snapshotTimeMs()));
+        page.gauge(
+                "stele_backup_verified_timestamp_seconds",
+                "Time at which the newest snapshot and the log after it were last read back whole.",
+                TimeUnit.MILLISECONDS.toSeconds(backup.verifiedTimeMs()));
+        page.counter("stele_backup_damaged_files_total", "Files that failed verification.", backup.damagedCount());
         page.counter("stele_backup_written_bytes_total", "Bytes written to the backup.", backup.writtenBytes());
         page.counter("stele_backup_errors_total", "Failed backup operations.", backup.errorCount());
         page.counter("stele_backup_gaps_total", "Gaps that this member had to leave.", backup.gapCount());

@@ -79,6 +79,8 @@ final class SnapshotSender {
     private final long logTerm;
     private final int featureLevel;
     private final SnapshotPace pace;
+    private final WalHold backup;
+    private final long beganNs;
     private final SnapshotWindow window = new SnapshotWindow();
     private final SnapshotTransfers.Transfer progress;
 
@@ -105,6 +107,7 @@ final class SnapshotSender {
             StateView state,
             Peers peers,
             SnapshotPace pace,
+            WalHold backup,
             SnapshotTransfers transfers,
             long memberId,
             long transferId,
@@ -113,6 +116,8 @@ final class SnapshotSender {
         this.state = state;
         this.peers = peers;
         this.pace = pace;
+        this.backup = backup;
+        beganNs = nowNs;
         this.memberId = memberId;
         this.transferId = transferId;
         raftTerm = raft.term();
@@ -155,6 +160,9 @@ final class SnapshotSender {
         if (state.arePinnedPagesNeeded()) {
             outcome = Outcome.ABORTED_FOR_SPACE;
             return 1;
+        }
+        if (nextSequence == 0 && backup.holdsSnapshot(logIndex, beganNs, nowNs)) {
+            return 0;
         }
         if (peers.isBackPressured(memberId)) {
             sentNs = nowNs; // a long entry may still be on its way

@@ -41,6 +41,7 @@ public final class SnapshotSenders {
     private final StateView state;
     private final Peers peers;
     private final SnapshotTransfers transfers;
+    private final WalHold backup;
     private final RaftStatus raft;
     private final SnapshotPace pace;
     private final CatchUpRetention retention;
@@ -57,7 +58,9 @@ public final class SnapshotSenders {
             StateView state,
             Peers peers,
             SnapshotTransfers transfers,
+            WalHold backup,
             long nowNs) {
+        this.backup = backup;
         this.config = config;
         this.log = log;
         this.state = state;
@@ -85,7 +88,7 @@ public final class SnapshotSenders {
             return;
         }
         SnapshotSender sender = new SnapshotSender(
-                raft, state, peers, pace, transfers, memberId, config.bootId() + ++startedCount, nowNs);
+                raft, state, peers, pace, backup, transfers, memberId, config.bootId() + ++startedCount, nowNs);
         senders.add(sender);
         Refusal refusal = refusal(memberId);
         if (refusal != null) {

@@ -1,6 +1,6 @@
 package io.stele.server.node.snapshot;
 
-/** A bounded wish to keep WAL that a checkpoint covers. */
+/** A bounded wish to keep WAL that a checkpoint or a snapshot covers. */
 public interface WalHold {
     /** The index up to which the WAL may be released. */
     default long releasableIndex() {
@@ -10,5 +10,14 @@ public interface WalHold {
     /** The length beyond which the WAL is released all the same. */
     default long walBytesMax() {
         return Long.MAX_VALUE;
+    }
+
+    /**
+     * Whether a follower has to wait before it replaces its WAL with this member's snapshot at an index.
+     *
+     * @param sinceNs when this was first asked for the snapshot
+     */
+    default boolean holdsSnapshot(long logIndex, long sinceNs, long nowNs) {
+        return false;
     }
 }

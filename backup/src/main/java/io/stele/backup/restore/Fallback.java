@@ -1,0 +1,91 @@
+package io.stele.backup.restore;
+
+import io.stele.backup.BackupException;
+import io.stele.backup.BackupFile;
+import java.io.IOException;
+
+/**
+ * Repeats a replay with other files when one is damaged, or expires while it is being read. It never settles for an
+ * earlier state than was asked for.
+ */
+public final class Fallback {
+    private static final int ATTEMPTS_MAX = 100;
+
+    /** Chooses what to replay. */
+    @FunctionalInterface
+    public interface Plan {
+        /** Null if there is nothing to do. */
+        Target target(History history) throws IOException;
+    }
+
+    /** Replays into an empty store, and leaves nothing behind if that fails. */
+    @FunctionalInterface
+    public interface Attempt {
+        void run(Target target) throws IOException;
+    }
+
+    private Fallback() {}
+
+    /** Returns the target that was reached; null if the plan had none. */
+    public static Target run(History listed, Plan plan, Attempt attempt) throws IOException {
+        History history = listed;
+        UnusableFileException failure = null;
+        Target failed = null;
+        for (int count = 0; count < ATTEMPTS_MAX; count++) {
+            Target target = null;
+            try {
+                target = plan(plan, history, failure);
+                if (target == null) {
+                    return null;
+                }
+                if (failed != null) {
+                    requireOtherFiles(failed, failure, target);
+                    history.reading()
+                            .warn(failure.getMessage() + "; trying again from "
+                                    + history.reading().describe(target.snapshot()));
+                }
+                attempt.run(target);
+                return target;
+            } catch (UnusableFileException e) {
+                if (failure != null && e.file().equals(failure.file())) {
+                    throw e;
+                }
+                failure = e;
+                failed = target;
+            }
+            if (failure.file().isSnapshot() || failure.getCause() == null) {
+                history.reading().setAside(failure.file(), failure.getMessage());
+            }
+            history = history.relisted();
+        }
+        throw failure;
+    }
+
+    private static Target plan(Plan plan, History history, UnusableFileException failure) throws IOException {
+        try {
+            return plan.target(history);
+        } catch (UnusableFileException e) {
+            throw e;
+        } catch (BackupException e) {
+            throw failure == null
+                    ? e
+                    : new BackupException(failure.getMessage() + "; without it, " + e.getMessage(), e);
+        }
+    }
+
+    /** The cursor has already tried every copy of a segment that it could not read. */
+    private static void requireOtherFiles(Target failed, UnusableFileException failure, Target next)
+            throws IOException {
+        History history = next.history();
+        boolean hasOtherCopy = false;
+        if (history.reading().problemOf(failure.file()) != null) {
+            for (BackupFile segment :
+                    LogCursor.segmentsAfter(history.series(), failure.file().afterIndex())) {
+                hasOtherCopy |= history.reading().problemOf(segment) == null;
+            }
+        }
+        if (next.snapshot().equals(failed.snapshot()) && !hasOtherCopy) {
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.stele.simulator.cluster;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.stele.backup.restore.Progress;
+import io.stele.backup.restore.Replay;
+import io.stele.backup.restore.Target;
+import io.stele.index.HeapKeyIndex;
+import io.stele.machine.MachineRestore;
+import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.MachineMetadata;
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.node.Node;
+import io.stele.server.node.NodeContext;
+import io.stele.server.node.snapshot.MemberDirectory;
+import io.stele.server.node.state.NodeIdentity;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Violation;
+import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.workload.AuthRequests;
+import io.stele.simulator.workload.Identity;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.storage.file.FileStore;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.ApiError;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.client.sim.SimClientLink;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
+import io.stele.transport.codec.LeaseGrantReplyDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.sim.SimPeerFaults;
+import io.stele.transport.peer.sim.SimPeerNetwork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Restores under surviving clients. The run's backup is restored twice, to the same state and with the same IDs, and new
+ * clients make the same requests of each result, at the same log indexes. What the first clients then hold must mean
+ * nothing to the second cluster.
+ */
+final class RestoreCheck {
+    private static final int CLIENTS = 3;
+    private static final int REGION_BYTES = 1024 * 1024;
+    private static final int SEGMENT_BYTES = 64 * 1024;
+    private static final int CYCLES_MAX = 60_000;
+    private static final long TTL_SECONDS = 3600;
+
+    /** What the clients of one cluster hold. */
+    private record Held(List<Long> leases, List<Long> sessions, List<Identity> tokens) {}
+
+    private final ClusterWorld world;
+    private final SimMember member;
+    private final SplittableRandom random;
+    private final SimDisk restored = new SimDisk();
+    private Node node;
+    private SimClientLink link;
+    private long nowNs;
+
+    /** {@code member}: whose name and settings the restored member gets. */
+    RestoreCheck(ClusterWorld world, SimMember member) {
+        this.world = world;
+        this.member = member;
+        random = world.random(Decision.BACKUP, -3);
+    }
+
+    void run(Target target) {
+        restore(target);
+        start();
+        Held old = serveNewClients();
+        node.close();
+        start();
+        Held current = serveNewClients();
+        for (long lease : old.leases) {
+            expect(ApiError.LEASE_NOT_FOUND, Identity.ROOT, new RequestWriter().revoke(1, lease));
+        }
+        for (long lease : current.leases) {
+            expect(null, Identity.ROOT, new RequestWriter().revoke(1, lease));
+        }
+        for (long session : old.sessions) {
+            expect(ApiError.SESSION_NOT_FOUND, Identity.ROOT, put(0).numbered(session, 1));
+        }
+        for (Identity token : old.tokens) {
+            expect(ApiError.INVALID_AUTH_TOKEN, token, put(0));
+            world.coverage.note(Sometimes.TOKEN_OUTLIVED_RESTORE);
+        }
+        node.close();
+    }
+
+    private void restore(Target target) {
+        FileStore files = restored.mount();
+        try (PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(REGION_BYTES))) {
+            new Replay(target, Progress.NONE)
+                    .limits(world.options.machineLimits(new MachineLimits(), 0))
+                    .load(store);
+            MemberRecord alone = new MemberRecord(
+                    member.memberId(), member.name, List.of("http://" + member.name + ":2380"), List.of());
+            MachineRestore.begin(store, List.of(alone), 0, false);
+            store.checkpoint();
+            MachineMetadata state = new MachineMetadata(store.userMetadata());
+            MemberDirectory.complete(
+                    files,
+                    new NodeIdentity(1, member.memberId()),
+                    state.appliedIndex(),
+                    state.appliedTerm(),
+                    state.featureLevel());
+        }
+        files.close();
+    }
+
+    private void start() {
+        nowNs = 1;
+        link = new SimClientLink(CLIENTS, 1 << 20);
+        node = Node.open(new NodeContext()
+                .config(world.config(member))
+                .files(restored.copy().mount())
+                .index(HeapKeyIndex::new)
+                .clients(identity -> link)
+                .peers(new SimPeerNetwork(() -> nowNs, SimPeerFaults.FAIR)::open)
+                .clock(() -> nowNs)
+                .log(log -> log.segmentLength(SEGMENT_BYTES).headerCount(256).spareSegmentMax(1))
+                .pages(pages -> pages.regionBytes(REGION_BYTES))
+                .ballastBytes(0)
+                .seed(random.nextLong() >>> 1 | 1));
+        node.nodeAgent().onStart();
+    }
+
+    private Held serveNewClients() {
+        Held held = new Held(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (int i = 0; i < CLIENTS; i++) {
+            long lease = new LeaseGrantReplyDecoder()
+                    .wrapAndApplyHeader(
+                            new UnsafeBuffer(expect(null, Identity.ROOT, new RequestWriter().grant(1, 0, TTL_SECONDS))),
+                            0,
+                            new MessageHeaderDecoder())
+                    .leaseId();
+            long session = CanonicalReply.openedSession(
+                    expect(null, Identity.ROOT, new RequestWriter().openSession(1, random.nextLong())));
+            expect(null, Identity.ROOT, put(lease).numbered(session, 1));
+            held.leases.add(lease);
+            held.sessions.add(session);
+        }
+        String user = "user0";
+        for (String password : AuthRequests.PASSWORDS) {
+            byte[] reply = call(Identity.ANONYMOUS, AuthRequests.login(1, user, password).request);
+            if (CanonicalReply.errorText(reply) == null) {
+                String token = new AuthenticateReplyDecoder()
+                        .wrapAndApplyHeader(new UnsafeBuffer(reply), 0, new MessageHeaderDecoder())
+                        .token();
+                held.tokens.add(new Identity(user, token, 0, 0));
+            }
+        }
+        return held;
+    }
+
+    private static RequestWriter put(long lease) {
+        return new RequestWriter().put(1, ("restored/" + lease).getBytes(US_ASCII), new byte[1], lease, 0);
+    }
+
+    /** {@code error}: null for success. */
+    private byte[] expect(ApiError error, Identity identity, RequestWriter request) {
+        byte[] reply = call(identity, request.take());
+        String text = CanonicalReply.errorText(reply);
+        if (error == null ? text != null : !error.text().equals(text)) {
+            throw new Violation(
+                    "restore",
+                    "the restored cluster replied " + CanonicalReply.text(reply) + ", expected "
+                            + (error == null ? "success" : error));
+        }
+        return reply;
+    }
+
+    private byte[] call(Identity identity, byte[] request) {
+        SimClient client = link.connect().caller(identity.caller());
+        client.send(new UnsafeBuffer(request), 0, request.length);
+        for (int i = 0; i < CYCLES_MAX; i++) {
+            nowNs += SimTime.MS_NS;
+            node.nodeAgent().doWork();
+            node.syncAgent().doWork();
+            node.spaceAgent().doWork();
+            node.checkpointAgent().doWork();
+            byte[] reply = client.receive();
+            if (reply != null) {
+                client.cut();
+                return reply;
+            }
+        }
+        throw new Violation("restore", "the restored cluster does not reply");
+    }
+}
