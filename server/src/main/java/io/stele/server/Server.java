@@ -14,6 +14,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.directory.DataDirectory;
+import io.stele.server.directory.EtcdRestore;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.join.ClusterInquiry;
 import io.stele.server.join.RemovalInquiry;
@@ -240,6 +241,7 @@ public final class Server implements AutoCloseable {
         }
 
         private Node openNode(boolean dedicated) {
+            EtcdRestore.refuse(config);
             FileStore files = WalDirectory.attach(
                     DataDirectory.open(config.dataDirectory()),
                     config.dataDirectory(),

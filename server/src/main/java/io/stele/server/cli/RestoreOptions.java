@@ -4,6 +4,7 @@ import io.stele.backup.snapshot.RestoreSource;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.node.snapshot.SnapshotRestore;
 import java.io.IOException;
@@ -46,6 +47,12 @@ final class RestoreOptions {
     @Option(names = "--wal-dir", description = "Directory for the WAL (default: --data-dir).")
     private Path walDirectory;
 
+    @Option(
+            names = "--set-aside",
+            description = "Restore into directories that hold a stopped member, and keep its data in a subdirectory"
+                    + " before-restore-N of each.")
+    private boolean setsAside;
+
     @Option(names = "--initial-memory-map-size", hidden = true)
     @SuppressWarnings("UnusedVariable") // tunes etcd's bbolt
     private String memoryMapSize;
@@ -53,15 +60,17 @@ final class RestoreOptions {
     /** Throws if the flags are invalid; call it before the long work. */
     void check() throws IOException {
         cluster().checkFor(name);
-        if (hasWalDirectory()) {
+        if (hasWalDirectory() && !setsAside) {
             WalDirectory.requireUnused(walDirectory);
         }
     }
 
     /** Creates the data directory, and returns a line that describes it. See {@link SnapshotRestore}. */
     String restore(RestoreSource source, LongUnaryOperator revisionBump, boolean marksCompacted) throws IOException {
-        SnapshotRestore.Result result =
-                new SnapshotRestore(source, cluster(), name, revisionBump, marksCompacted).into(dataDirectory);
+        SnapshotRestore restore = new SnapshotRestore(source, cluster(), name, revisionBump, marksCompacted);
+        SnapshotRestore.Result result = setsAside
+                ? SetAside.restore(dataDirectory, hasWalDirectory() ? walDirectory : null, restore::into)
+                : restore.into(dataDirectory);
         if (hasWalDirectory()) {
             WalDirectory.moveTo(walDirectory, dataDirectory);
         }

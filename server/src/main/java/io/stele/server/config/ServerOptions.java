@@ -246,6 +246,9 @@ public final class ServerOptions {
                 faces.toConfig(),
                 level,
                 optionalSettings());
+        if (!isSet(givenDataDirectory)) {
+            EtcdData.checkDefaultDirectory(config, Path.of(name + ".etcd"));
+        }
         config.requireCertificates();
         return config;
     }
@@ -273,16 +276,8 @@ public final class ServerOptions {
         return path != null && !path.toString().isEmpty();
     }
 
-    /** Refuses to start empty where the same command line opens etcd's default directory. */
     private Path dataDirectory() {
-        if (isSet(givenDataDirectory)) {
-            return givenDataDirectory;
-        }
-        Path etcdDefault = Path.of(name + ".etcd");
-        if (!Files.exists(DATA_DIRECTORY_DEFAULT.resolve("superblock")) && EtcdData.isIn(etcdDefault)) {
-            throw new ConfigException(EtcdData.refusal(etcdDefault) + ", or set --data-dir to start empty");
-        }
-        return DATA_DIRECTORY_DEFAULT;
+        return isSet(givenDataDirectory) ? givenDataDirectory : DATA_DIRECTORY_DEFAULT;
     }
 
     /**

@@ -28,9 +28,7 @@ public final class DataDirectory {
 
     /** Opens the directory, creating it if necessary. */
     public static DiskFileStore open(Path directory) {
-        if (Files.exists(directory.resolve(Superblock.NAME))) {
-            checkNoRestoreByEtcd(directory);
-        } else if (Files.isDirectory(directory)) {
+        if (Files.isDirectory(directory) && !Files.exists(directory.resolve(Superblock.NAME))) {
             checkOtherFiles(directory);
         }
         if (Files.isDirectory(directory)) {
@@ -57,13 +55,6 @@ public final class DataDirectory {
             }
         } catch (IOException e) {
             LOG.warn("cannot restrict the data directory {} to mode 0700: {}", directory, e.getMessage());
-        }
-    }
-
-    /** The first start refuses etcd's files, so they were put there later, to replace the member's state. */
-    private static void checkNoRestoreByEtcd(Path directory) {
-        if (EtcdData.isIn(directory)) {
-            throw new StorageException(StorageException.Kind.FOREIGN, EtcdData.restoreRefusal(directory));
         }
     }
 

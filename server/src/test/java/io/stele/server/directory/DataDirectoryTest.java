@@ -14,8 +14,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class DataDirectoryTest {
     @TempDir
@@ -79,16 +77,5 @@ final class DataDirectoryTest {
         assertTrue(assertThrows(StorageException.class, () -> DataDirectory.open(parent))
                 .getMessage()
                 .contains("stele snapshot restore"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"member/snap", "member/wal"})
-    void shouldNotServeOlderDataBesideARestoreForEtcd(String restored) throws IOException {
-        Files.createFile(parent.resolve("superblock"));
-        Files.createDirectories(parent.resolve(restored));
-        String message = assertThrows(StorageException.class, () -> DataDirectory.open(parent))
-                .getMessage();
-        assertTrue(message.contains("stele snapshot restore " + parent + ".old/member/snap/db"), message);
-        assertTrue(Files.exists(parent.resolve("superblock")));
     }
 }

@@ -1,0 +1,93 @@
+package io.stele.server.directory;
+
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.wal.Superblock;
+import io.stele.transport.PrivateFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.agrona.IoUtil;
+
+/**
+ * Restores into a data directory that is in use, and keeps what was there in a subdirectory. That also works on a mount
+ * point. The older data stays in place until the restore has succeeded.
+ */
+public final class SetAside {
+    static final String PREFIX = "before-restore-";
+
+    private static final String STAGING = "restoring";
+
+    /** While it exists and no superblock does, a member refuses to start instead of starting empty. */
+    private static final String MARKER = "pages.restoring";
+
+    /** The state of Stele and of etcd. Certificates, backups and other files stay. */
+    private static final String STATE = "(superblock|pages|ballast|incoming|separate-wal|wal[-.]).*|owner|backup-series"
+            + "|member|snap|wal|db|[0-9a-f-]{33}\\.wal";
+
+    private SetAside() {}
+
+    /**
+     * Returns the result of {@code restore}, which fills a new directory.
+     *
+     * @param walDirectory null if there is none
+     */
+    public static <T> T restore(Path dataDirectory, Path walDirectory, Function<Path, T> restore) throws IOException {
+        try (DiskFileStore locked = DiskFileStore.open(dataDirectory)) {
+            Path staging = dataDirectory.resolve(STAGING);
+            IoUtil.delete(staging.toFile(), true); // of an interrupted run; the restore refuses what is left
+            T result = restore.apply(staging);
+            if (!locked.exists(MARKER)) {
+                locked.create(MARKER, 0).close();
+            }
+            moveAside(dataDirectory);
+            if (walDirectory != null && Files.isDirectory(walDirectory)) {
+                moveAside(walDirectory);
+            }
+            List<Path> restored = stateIn(staging);
+            for (int i = restored.size() - 1; i >= 0; i--) {
+                move(restored.get(i), dataDirectory);
+            }
+            locked.delete(MARKER);
+            IoUtil.delete(staging.toFile(), false);
+            return result;
+        }
+    }
+
+    private static void moveAside(Path directory) throws IOException {
+        List<Path> state = stateIn(directory);
+        if (state.isEmpty()) {
+            return;
+        }
+        int number = 1;
+        while (Files.exists(directory.resolve(PREFIX + number))) {
+            number++;
+        }
+        Path aside = PrivateFiles.createDirectory(directory.resolve(PREFIX + number));
+        for (Path entry : state) {
+            move(entry, aside);
+        }
+    }
+
+    /** The superblock first: it makes a directory a member's, so it leaves first and arrives last. */
+    private static List<Path> stateIn(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> entry.getFileName().toString().matches(STATE) && !entry.endsWith(MARKER))
+                    .sorted(Comparator.comparing(entry -> !entry.endsWith(Superblock.NAME)))
+                    .toList();
+        }
+    }
+
+    private static void move(Path entry, Path directory) throws IOException {
+        Files.move(entry, directory.resolve(entry.getFileName()));
+        for (Path changed : List.of(directory, entry.toAbsolutePath().getParent())) {
+            try (FileChannel channel = FileChannel.open(changed)) {
+                channel.force(true);
+            }
+        }
+    }
+}
