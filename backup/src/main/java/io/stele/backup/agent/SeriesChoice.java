@@ -199,7 +199,7 @@ final class SeriesChoice {
             if (!isDenialLogged) {
                 LOG.warn(
                         "backup: cannot read {}, so this member keeps a series of its own; for members with"
-                                + " different UIDs to share one, give the backup directory a common group and mode 2770",
+                                + " different UIDs to share one, give the directory a common group and mode 2770",
                         e.getFile());
             }
             isDenialLogged = true;

@@ -23,7 +23,8 @@ public final class Times {
 
     private static final String WEEKDAY = "(?:(?:MON|TUE|WED|THU|FRI|SAT|SUN),? )?";
     private static final String CLOCK =
-            "(?<hour>\\d{1,2}):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?(?: (?<half>[AP]M)\\b)?";
+            "(?<hour>\\d{1,2}):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?"
+                    + "(?: (?<half>[AP]M)\\b)?";
 
     /** Go prints both an offset and a name. */
     private static final String ZONE =

@@ -165,7 +165,7 @@ final class BackupRepairTest {
 
     static void damage(Path file, boolean isTruncated) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length / 2] ^= isTruncated ? 0 : 1;
+        bytes[bytes.length / 2] ^= 1;
         Files.write(file, isTruncated ? Arrays.copyOf(bytes, 100) : bytes);
     }
 }

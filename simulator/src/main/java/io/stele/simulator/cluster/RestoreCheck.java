@@ -39,7 +39,7 @@ import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Restores under surviving clients. The run's backup is restored twice, to the same state and with the same IDs, and new
+ * Restores under surviving clients. The run's backup is restored twice, to the same state and IDs, and new
  * clients make the same requests of each result, at the same log indexes. What the first clients then hold must mean
  * nothing to the second cluster.
  */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pastes every command block of docs/backup.md into a shell. Only paths, addresses, times and revisions are replaced. */
+/** Pastes every command block of docs/backup.md into a shell. Only paths, addresses, times and revisions differ. */
 @Tag("slow")
 final class BackupManualTest {
     private static final Bytes PREFIX = Bytes.of("/app/");

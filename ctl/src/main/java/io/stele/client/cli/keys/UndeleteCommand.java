@@ -184,7 +184,7 @@ public final class UndeleteCommand {
     }
 
     /**
-     * For a pair that fits a put but no transaction. If another client creates the key between the look and the put, its
+     * For a pair that fits a put but no transaction. If another client creates the key just before the put, its
      * value is written again.
      */
     private List<KeyValue> putAlone(KeyValue pair) {
@@ -217,7 +217,7 @@ public final class UndeleteCommand {
         return List.of();
     }
 
-    /** Returns the pair that it has replaced, or null. A lease is attached afterwards if the request has no room for it. */
+    /** Returns the pair that it has replaced, or null. A lease for which the put has no room follows it. */
     private KeyValue put(KeyValue pair) {
         KvClient kv = destination.client().kv();
         PutOptions leased = PutOptions.DEFAULT.withLease(pair.lease());

@@ -79,7 +79,6 @@ final class SnapshotSender {
     private final long logTerm;
     private final int featureLevel;
     private final SnapshotPace pace;
-    private final WalHold backup;
     private final long beganNs;
     private final SnapshotWindow window = new SnapshotWindow();
     private final SnapshotTransfers.Transfer progress;
@@ -107,7 +106,6 @@ final class SnapshotSender {
             StateView state,
             Peers peers,
             SnapshotPace pace,
-            WalHold backup,
             SnapshotTransfers transfers,
             long memberId,
             long transferId,
@@ -116,7 +114,6 @@ final class SnapshotSender {
         this.state = state;
         this.peers = peers;
         this.pace = pace;
-        this.backup = backup;
         beganNs = nowNs;
         this.memberId = memberId;
         this.transferId = transferId;
@@ -146,7 +143,7 @@ final class SnapshotSender {
         return progress;
     }
 
-    int doWork(long nowNs) {
+    int doWork(WalHold backup, long nowNs) {
         if (outcome != Outcome.IN_PROGRESS) {
             return 1;
         }

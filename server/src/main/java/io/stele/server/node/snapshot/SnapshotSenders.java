@@ -88,7 +88,7 @@ public final class SnapshotSenders {
             return;
         }
         SnapshotSender sender = new SnapshotSender(
-                raft, state, peers, pace, backup, transfers, memberId, config.bootId() + ++startedCount, nowNs);
+                raft, state, peers, pace, transfers, memberId, config.bootId() + ++startedCount, nowNs);
         senders.add(sender);
         Refusal refusal = refusal(memberId);
         if (refusal != null) {
@@ -121,7 +121,7 @@ public final class SnapshotSenders {
         transfers.throttled(pace.isLimited());
         for (int i = senders.size() - 1; i >= 0; i--) {
             SnapshotSender sender = senders.get(i);
-            workCount += sender.doWork(nowNs);
+            workCount += sender.doWork(backup, nowNs);
             if (sender.outcome() != SnapshotSender.Outcome.IN_PROGRESS) {
                 remove(sender);
                 onEnd(sender, nowNs);
