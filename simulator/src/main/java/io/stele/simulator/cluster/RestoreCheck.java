@@ -12,8 +12,7 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.snapshot.MemberDirectory;
-import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
@@ -25,6 +24,8 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.wal.Wal;
+import io.stele.storage.wal.WalContext;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
@@ -47,7 +48,7 @@ final class RestoreCheck {
     private static final int CLIENTS = 3;
     private static final int REGION_BYTES = 1024 * 1024;
     private static final int SEGMENT_BYTES = 64 * 1024;
-    private static final int CYCLES_MAX = 60_000;
+    private static final int CYCLES_MAX = 10_000;
     private static final long TTL_SECONDS = 3600;
 
     /** What the clients of one cluster hold. */
@@ -102,14 +103,18 @@ final class RestoreCheck {
             MachineRestore.begin(store, List.of(alone), 0, false);
             store.checkpoint();
             MachineMetadata state = new MachineMetadata(store.userMetadata());
-            MemberDirectory.complete(
-                    files,
-                    new NodeIdentity(1, member.memberId()),
-                    state.appliedIndex(),
-                    state.appliedTerm(),
-                    state.featureLevel());
+            try (Wal wal = Wal.open(files, smallLog(new WalContext()))) {
+                wal.reset(state.appliedIndex(), state.appliedTerm());
+                wal.sync();
+            }
+            MemberMetadata.create(files, 1, member.memberId(), state.appliedTerm(), state.featureLevel())
+                    .close();
         }
         files.close();
+    }
+
+    private static WalContext smallLog(WalContext log) {
+        return log.segmentLength(SEGMENT_BYTES).headerCount(256).spareSegmentMax(1);
     }
 
     private void start() {
@@ -122,11 +127,15 @@ final class RestoreCheck {
                 .clients(identity -> link)
                 .peers(new SimPeerNetwork(() -> nowNs, SimPeerFaults.FAIR)::open)
                 .clock(() -> nowNs)
-                .log(log -> log.segmentLength(SEGMENT_BYTES).headerCount(256).spareSegmentMax(1))
+                .log(RestoreCheck::smallLog)
                 .pages(pages -> pages.regionBytes(REGION_BYTES))
+                .reserveBytes(0)
                 .ballastBytes(0)
                 .seed(random.nextLong() >>> 1 | 1));
         node.nodeAgent().onStart();
+        for (int i = 0; i < CYCLES_MAX && !node.status().ready(); i++) {
+            cycle();
+        }
     }
 
     private Held serveNewClients() {
@@ -178,11 +187,7 @@ final class RestoreCheck {
         SimClient client = link.connect().caller(identity.caller());
         client.send(new UnsafeBuffer(request), 0, request.length);
         for (int i = 0; i < CYCLES_MAX; i++) {
-            nowNs += SimTime.MS_NS;
-            node.nodeAgent().doWork();
-            node.syncAgent().doWork();
-            node.spaceAgent().doWork();
-            node.checkpointAgent().doWork();
+            cycle();
             byte[] reply = client.receive();
             if (reply != null) {
                 client.cut();
@@ -190,5 +195,14 @@ final class RestoreCheck {
             }
         }
         throw new Violation("restore", "the restored cluster does not reply");
+    }
+
+    private void cycle() {
+        nowNs += SimTime.MS_NS;
+        node.nodeAgent().doWork();
+        node.syncAgent().doWork();
+        node.spaceAgent().doWork();
+        node.writerAgent().doWork();
+        node.checkpointAgent().doWork();
     }
 }

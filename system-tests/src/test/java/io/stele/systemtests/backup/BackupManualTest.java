@@ -150,6 +150,10 @@ final class BackupManualTest {
     private String paste(String commands) throws Exception {
         String script = "trap 'for job in $(jobs -p); do kill $job; done' EXIT; set -e; cd '" + root + "'\n" + commands;
         Map<String, String> environment = new HashMap<>(Program.stele().environment());
+        if (!commands.contains("--dial-timeout")) { // a slow machine must not fail the test
+            environment.put("STELECTL_DIAL_TIMEOUT", "1m");
+            environment.put("STELECTL_COMMAND_TIMEOUT", "1m");
+        }
         environment.put("PATH", root + File.pathSeparator + System.getenv("PATH"));
         Program.Result result = new Program(List.of("bash", "-c"), environment).run(script);
         assertEquals(0, result.exitCode(), commands + result.output());
