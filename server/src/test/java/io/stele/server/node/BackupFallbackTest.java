@@ -80,7 +80,7 @@ final class BackupFallbackTest {
                 .distinct()
                 .toList();
         for (Path file : segments) {
-            long revision = Long.parseLong(file.getFileName().toString().split("-")[2]);
+            long revision = Long.parseLong(file.getFileName().toString().split("-", -1)[2]);
             if (revision > 1
                     && revision <= 26
                     && (revision - 2) / 5 % 3 != series.indexOf(file.getParent().getParent())) {
@@ -118,7 +118,7 @@ final class BackupFallbackTest {
                 BackupException.class, () -> backup.restoreWithFallback(history -> Target.atIndex(history, index + 1)));
         Files.delete(file);
         long end = Long.parseLong(refusal().replaceAll(".*--to-index (\\d+).*", "$1"));
-        assertEquals(Long.parseLong(file.getFileName().toString().split("-")[0]), end);
+        assertEquals(Long.parseLong(file.getFileName().toString().split("-", -1)[0]), end);
     }
 
     /** A copy has the log as it was listed, and later idle marks and snapshots. */
