@@ -12,7 +12,7 @@ import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
 import io.stele.perf.process.Program;
 import io.stele.perf.process.ServerProcess;
-import io.stele.server.platform.FreePorts;
+import io.stele.transport.platform.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
