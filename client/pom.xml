@@ -127,9 +127,6 @@
             <manifest>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
-            <manifestEntries>
-              <Automatic-Module-Name>io.stele.client</Automatic-Module-Name>
-            </manifestEntries>
           </archive>
         </configuration>
       </plugin>
@@ -198,6 +195,38 @@
           </execution>
         </executions>
       </plugin>
+      <!-- After shading, because the descriptor describes the jar with Netty inside. -->
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.3.0.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+            <configuration>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <module>
+                <moduleInfoSource>
+                  open module io.stele.client {
+                    requires transitive stele.transport;
+                    requires transitive org.agrona;
+                    requires java.logging;
+                    requires jdk.unsupported;
+                    requires static micrometer.core;
+                    requires static org.slf4j;
+                    exports io.stele.client;
+                    exports io.stele.client.metrics;
+                    exports io.stele.client.recipes;
+                  }
+                </moduleInfoSource>
+              </module>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -232,6 +261,7 @@
                 </goals>
                 <configuration>
                   <doclint>all,-missing</doclint>
+                  <legacyMode>true</legacyMode>
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <jarOutputDirectory>${project.build.directory}/release</jarOutputDirectory>
                 </configuration>

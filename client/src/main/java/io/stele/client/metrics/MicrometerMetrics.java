@@ -22,6 +22,12 @@ import java.util.function.Function;
 public final class MicrometerMetrics {
     private record Series(String operation, ErrorCode code) {}
 
+    static { // the client may be on the module path while Micrometer is on the class path
+        MicrometerMetrics.class
+                .getModule()
+                .addReads(ClassLoader.getSystemClassLoader().getUnnamedModule());
+    }
+
     private MicrometerMetrics() {}
 
     /**

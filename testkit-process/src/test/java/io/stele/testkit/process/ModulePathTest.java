@@ -1,0 +1,93 @@
+package io.stele.testkit.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.File;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Here, because this module's tests get the client's finished jar. */
+@Tag("slow")
+final class ModulePathTest {
+    private static final String MAIN = """
+            package app;
+
+            import io.stele.client.*;
+            import io.stele.transport.codec.ErrorCode;
+
+            public class Main {
+                static final java.io.PrintStream OUT = System.out;
+
+                public static void main(String[] args) {
+                    try (SteleClient client = SteleClient.connect(args[0])) {
+                        client.blocking().put("a", "1");
+                        new io.stele.client.recipes.Barrier(client, "b").hold().join();
+                        client.kv().stream(Bytes.of("a"), GetOptions.DEFAULT, pair -> OUT.print(
+                                pair.buffer().getStringWithoutLengthUtf8(pair.valueOffset(), 1))).join();
+                        client.blocking().revoke(1);
+                    } catch (SteleException e) {
+                        OUT.print(e.code() == ErrorCode.NOT_FOUND);
+                    }
+                }
+            }
+            """;
+
+    @Test
+    void shouldNeedOneRequires(@TempDir Path directory) throws Exception {
+        Path[] jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(Path::of)
+                .filter(jar -> jar.getFileName().toString().matches("(stele-client|stele-transport|agrona)-.*jar"))
+                .toArray(Path[]::new);
+        String modulePath =
+                required(ModuleFinder.of(jars), "io.stele.client").collect(Collectors.joining(File.pathSeparator));
+        Files.writeString(directory.resolve("module-info.java"), "module app { requires io.stele.client; }");
+        Files.writeString(directory.resolve("Main.java"), MAIN);
+        assertEquals("", run(directory, "javac", "-p", modulePath, "-d", "out", "module-info.java", "Main.java"));
+        try (ProcessStele stele = ProcessStele.start()) {
+            assertEquals(
+                    "1true",
+                    run(
+                            directory,
+                            "java",
+                            "-p",
+                            modulePath + File.pathSeparator + "out",
+                            "-m",
+                            "app/app.Main",
+                            stele.endpoints()));
+        }
+    }
+
+    /** Like Maven, which puts on the module path only what descriptors require. */
+    private static Stream<String> required(ModuleFinder finder, String name) {
+        return finder.find(name).stream()
+                .flatMap(module -> Stream.concat(
+                        Stream.of(location(module)),
+                        module.descriptor().requires().stream()
+                                .map(ModuleDescriptor.Requires::name)
+                                .flatMap(next -> required(finder, next))));
+    }
+
+    private static String location(ModuleReference module) {
+        return Path.of(module.location().orElseThrow()).toString();
+    }
+
+    private static String run(Path directory, String... command) throws Exception {
+        command[0] = Path.of(System.getProperty("java.home"), "bin", command[0]).toString();
+        Process process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
+        return output;
+    }
+}
