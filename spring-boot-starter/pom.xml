@@ -17,6 +17,7 @@
     <logback.version>1.5.34</logback.version><!-- the version that Spring Boot brings -->
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
     <spring-cloud-context.version>4.3.0</spring-cloud-context.version>
+    <spring-cloud-context-5.version>5.0.0</spring-cloud-context-5.version>
   </properties>
 
   <dependencyManagement>
@@ -146,7 +147,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests run on Spring Boot 3. -->
+          <!-- By default the tests run on Spring Boot 3, with Spring Cloud. -->
           <classpathDependencyExcludes>
             <exclude>org.springframework.boot:spring-boot-health</exclude>
           </classpathDependencyExcludes>
@@ -154,4 +155,76 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The configuration tests run again without Spring Cloud, and on Spring Boot 4. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <spring-3.artifacts>org.springframework*:*,io.micrometer:*</spring-3.artifacts>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>boot-3</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>RefreshPropertyTest,DocumentsTest</includes>
+                  <classpathDependencyExcludes combine.self="override">org.springframework.cloud:*,org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
+                  <reportNameSuffix>boot-3</reportNameSuffix>
+                </configuration>
+              </execution>
+              <execution>
+                <id>boot-4</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>RefreshPropertyTest,DocumentsTest</includes>
+                  <classpathDependencyExcludes combine.self="override">${spring-3.artifacts}</classpathDependencyExcludes>
+                  <reportNameSuffix>boot-4</reportNameSuffix>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter</artifactId>
+                      <version>${spring-boot-4.version}</version>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+              <execution>
+                <id>boot-4-cloud</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>RefreshPropertyTest,DocumentsTest</includes>
+                  <classpathDependencyExcludes combine.self="override">${spring-3.artifacts}</classpathDependencyExcludes>
+                  <reportNameSuffix>boot-4-cloud</reportNameSuffix>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter</artifactId>
+                      <version>${spring-boot-4.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>org.springframework.cloud</groupId>
+                      <artifactId>spring-cloud-context</artifactId>
+                      <version>${spring-cloud-context-5.version}</version>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
