@@ -52,6 +52,8 @@ final class RefreshPropertyTest {
             "shop.address.city Oslo Rome",
             "shop.filter a.* b+ | (",
             "made.size 2 ${base:4} | big",
+            "connections.size 2 ${base:4} | big",
+            "scoped.size 2 ${base:4} | big",
             "made.name left right",
             "derived.name up down",
             "strict.size 2 3",

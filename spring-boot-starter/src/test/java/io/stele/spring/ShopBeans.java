@@ -225,7 +225,7 @@ class ShopBeans {
     }
 
     @Bean
-    @ConfigurationProperties("made")
+    @ConfigurationProperties("connections")
     Connections connections() {
         return new Connections();
     }
@@ -256,7 +256,7 @@ class ShopBeans {
     static final class Scoped {
         @Bean
         @Scope(value = "refresh", proxyMode = ScopedProxyMode.TARGET_CLASS)
-        @ConfigurationProperties("made")
+        @ConfigurationProperties("scoped")
         Pool scopedProperties() {
             return new Pool();
         }
