@@ -17,6 +17,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Building the first map compiles classes at run time, so it takes about a second and needs the module {@code
  * jdk.compiler}. Where that is missing, or a map cannot be built, the index says so once and stays empty.
+ *
+ * <p>The first map holds 131,072 keys and each later one four times as many. Lookups are bound by memory latency, so an
+ * oversized, sparse map is slower.
  */
 public final class ChronicleKeyIndex implements KeyIndex {
     /** Misses per entry after which a full map starts over. Bounds the share of misses that pay for an insertion. */

@@ -40,6 +40,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>When the table is full, opening a session evicts the least recently used ones, by log index, as there is no clock
  * here. A reply that is too long is not stored; a retry then learns only that the write was applied.
+ *
+ * <p>A sliding window in place of the slots would need more state, and one stuck write would block the rest. Errors are
+ * stored too, or a delayed duplicate could succeed after the client saw a failure.
  */
 final class SessionTable {
     /** Longest reply that is kept. */

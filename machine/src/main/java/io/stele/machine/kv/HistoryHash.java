@@ -18,6 +18,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>The hash is a sum over versions, so a compacted version that is still stored can be subtracted when its successor
  * is reached.
+ *
+ * <p>{@code HashKV} sums all uncompacted versions up to a revision, in slices over a read view. Versions that are
+ * compacted but not yet swept are subtracted, so members with the same compact revision agree. {@code Hash} is the same
+ * sum at the current revision.
+ *
+ * <p>As in etcd, the revisions of a member's last ten compactions keep the hash from just before them, until it
+ * restarts. The sweep adds up the versions that it removes, so a compaction needs no scan of the history.
  */
 public final class HistoryHash implements AutoCloseable {
     private final ReadView view;

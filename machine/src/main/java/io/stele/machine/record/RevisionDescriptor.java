@@ -38,6 +38,9 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  *
  * <p>Previous and anchor are earlier versions of the same key: see {@link VersionChain}.
+ *
+ * <p>Records omit zero fields and store revisions in five bytes: 32 bytes per live key and 22 before each version's key
+ * and value. Larger numbers use a wide form of 60 and 52 bytes. Both forms are always readable.
  */
 public final class RevisionDescriptor {
     public static final int KEY_LENGTH = 12;

@@ -15,6 +15,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Readers may still hold dropped checksums, so only the garbage collector frees them, and it rarely runs. A region
  * therefore takes its dropped checksums back while they exist. They are still valid: its pages were sealed, and a new
  * page needs them back first.
+ *
+ * <p>Sector checksums take 1/64 of the pages in use, off-heap, up to an eighth of the heap limit. That covers 2 GiB of
+ * pages by default. Beyond it, pages are verified whole on each use. Regions with pages newer than the last checkpoint
+ * always have them, so random writes all over a large store can take 1/64 of the page file. The surplus is dropped
+ * after each checkpoint, and freed by the next full garbage collection.
+ *
+ * <p>A lookup loads the sectors and their checksums together, so that it waits for memory once. A range deletion or
+ * lease revocation is one operation per 256 keys: a page that it changes repeatedly is verified once, whole, and gets
+ * its checksums at the end.
+ *
+ * <p>An unreadable sector would crash the JVM through the mapping. Pages, values, free blocks and each 64 KiB of WAL
+ * are therefore read once with a system call before use. An I/O error counts as a checksum failure. Unused blocks are
+ * overwritten with zeros, so the disk remaps them.
  */
 final class ChecksumTable {
     static final int SECTOR_SHIFT = 8;

@@ -15,6 +15,19 @@ import org.slf4j.LoggerFactory;
  * election nor for a slow leader.
  *
  * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members.
+ *
+ * <p>No request fails in a planned transfer. The leader does this:
+ *
+ * <ol>
+ *   <li>It stops proposing. Its own clients' writes wait, and forwarded ones go back to their followers, where they
+ *       wait too.
+ *   <li>It commits what it has proposed, so it can answer those requests itself, and then tells its successor to
+ *       campaign.
+ *   <li>Followers wait for the former leader's replies until it stops or has been silent for an election timeout. A
+ *       leader that is shutting down stays for one more heartbeat interval, to return late requests.
+ *   <li>A removed leader gets one heartbeat from its successor, and forwards its clients' writes until it exits. It
+ *       serves no more linearizable reads.
+ * </ol>
  */
 public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * Without the first step, a member could be rolled back between its offer and the entry.
+ *
+ * <p>A member that reports no level is 0.1.0. The superblock is the guard because 0.1.0 refuses an unknown superblock
+ * version, but would skip an unknown entry and erase a WAL of an unknown version.
  */
 public final class FeatureLevelUpgrade {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelUpgrade.class);

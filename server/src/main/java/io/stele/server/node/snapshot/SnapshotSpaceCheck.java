@@ -6,6 +6,13 @@ import java.util.concurrent.TimeUnit;
  * Decides whether there is disk space to accept a snapshot. After one did not fit, the next is accepted as soon as
  * there is more free space. Otherwise it is retried only occasionally, in case the leader's state has shrunk, because
  * each attempt fills the disk.
+ *
+ * <p>An incoming snapshot needs space for a second state. If it does not fit, the member discards it, keeps its old
+ * state and logs that once. The ballast is not used. The leader retries after 1, 2, 4… up to 30 s. The member accepts
+ * when it has 1/16 more free space or after 5 minutes, so it does not fill the disk repeatedly.
+ *
+ * <p>An outgoing snapshot pins pages. It is aborted and retried with the same backoff if that frees needed space.
+ * Otherwise it continues, since a new member with a larger disk may be the remedy.
  */
 final class SnapshotSpaceCheck {
     private static final long RETRY_NS = TimeUnit.MINUTES.toNanos(5);

@@ -4,7 +4,12 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.Scrubber;
 import java.util.concurrent.TimeUnit;
 
-/** Schedules the passes of the scrub, which finds damage in pages and values that no request reads. */
+/**
+ * Schedules the passes of the scrub, which finds damage in pages and values that no request reads.
+ *
+ * <p>The scrub starts after 10 s, reads at most 128 KiB every 25 ms, and rests between passes for nine times as long as
+ * a pass took, from 10 s to an hour.
+ */
 final class BackgroundScrub {
     private static final int STEP_BYTES = 128 * 1024;
     private static final long PASS_PAUSE_NS_MIN = TimeUnit.SECONDS.toNanos(10);
