@@ -28,9 +28,9 @@ import io.stele.gateway.service.MaintenanceService;
 import io.stele.gateway.service.PasswordHashing;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
-import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEndContext;
+import io.stele.transport.platform.DirectMemory;
 import java.util.List;
 import java.util.function.Consumer;
 

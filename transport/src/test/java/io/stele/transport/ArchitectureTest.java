@@ -37,7 +37,7 @@ class ArchitectureTest {
     void shouldKeepAeronBehindThePeerPort() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.stele.transport.peer")
+                .resideOutsideOfPackages("io.stele.transport.peer", "io.stele.transport.platform")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.aeron..")
@@ -51,6 +51,18 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "io.stele.consensus..", "io.stele.storage..", "io.stele.index..", "io.stele.server..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void shouldReachIntoInternalsOnlyFromThePlatformPackage() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..platform")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("(com\\.)?sun\\..*|jdk\\.internal\\..*|io\\.netty\\.util\\.internal\\..*"
+                        + "|java\\.lang\\.reflect\\.(Field|Method)")
                 .check(CLASSES);
     }
 

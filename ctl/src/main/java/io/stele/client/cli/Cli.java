@@ -4,10 +4,9 @@ import io.stele.client.cli.command.CliContext;
 import io.stele.client.cli.command.CommandLine;
 import io.stele.client.cli.command.Connection;
 import io.stele.client.cli.command.Session;
+import io.stele.client.cli.platform.RawArguments;
 import io.stele.client.cli.text.CliException;
 import io.stele.client.cli.text.Console;
-import io.stele.client.cli.text.Octets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
@@ -28,7 +27,7 @@ public final class Cli {
         }
         Console console = Console.standard();
         CliContext context = new CliContext(System.getenv(), console, Connection::new, ns -> LockSupport.parkNanos(ns));
-        int exitCode = run(List.of(Octets.arguments(arguments, Path.of("/proc/self/cmdline"))), context);
+        int exitCode = run(List.of(RawArguments.of(arguments, RawArguments.COMMAND_LINE)), context);
         Runtime.getRuntime().halt(exitCode);
     }
 

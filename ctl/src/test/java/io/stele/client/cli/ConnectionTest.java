@@ -9,6 +9,7 @@ import io.stele.client.FakeServer;
 import io.stele.client.cli.command.CliContext;
 import io.stele.client.cli.command.Connection;
 import io.stele.client.cli.command.Security;
+import io.stele.client.cli.platform.RawArguments;
 import io.stele.client.cli.text.CliException;
 import io.stele.client.cli.text.Console;
 import io.stele.client.cli.text.Octets;
@@ -134,9 +135,9 @@ final class ConnectionTest {
         Path commandLine = directory.resolve("cmdline");
         Files.write(commandLine, Octets.bytes("java\0-cp\0x\0Cli\0put\0k\u00ff\0\u00c3\u00a9\0"));
         String[] lost = {"put", "k\ufffd", "\ufffd\ufffd"};
-        assertEquals(List.of("put", "k\u00ff", "\u00c3\u00a9"), List.of(Octets.arguments(lost, commandLine)));
+        assertEquals(List.of("put", "k\u00ff", "\u00c3\u00a9"), List.of(RawArguments.of(lost, commandLine)));
         assertEquals(
                 List.of("put", "\u00c3\u00a9"),
-                List.of(Octets.arguments(new String[] {"put", "é"}, directory.resolve("absent"))));
+                List.of(RawArguments.of(new String[] {"put", "é"}, directory.resolve("absent"))));
     }
 }

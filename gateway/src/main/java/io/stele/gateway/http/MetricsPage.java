@@ -9,6 +9,7 @@ import io.stele.gateway.call.Traffic;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.StatusReader;
+import io.stele.gateway.platform.ProcessMetrics;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.frontend.FrontEndContext;

@@ -10,6 +10,7 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.node.MemberReader;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.StatusReader;
+import io.stele.gateway.platform.ProcessMetrics;
 import io.stele.transport.client.Caller;
 import io.stele.transport.metrics.MetricsWriter;
 import java.lang.management.ManagementFactory;

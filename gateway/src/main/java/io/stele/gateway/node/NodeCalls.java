@@ -8,10 +8,10 @@ import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.codec.Access;
 import io.stele.transport.frontend.FrontEndContext;
+import io.stele.transport.platform.DirectMemory;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 

@@ -14,8 +14,8 @@ import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.wire.RangeWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.client.DirectMemory;
 import io.stele.transport.codec.RangeReplyDecoder;
+import io.stele.transport.platform.DirectMemory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 

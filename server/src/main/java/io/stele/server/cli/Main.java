@@ -18,7 +18,7 @@ import io.stele.server.platform.NativeLibraries;
 import io.stele.server.platform.ThreadScheduling;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
-import io.stele.transport.client.DirectMemory;
+import io.stele.transport.platform.DirectMemory;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.tls.NamelessCertificates;
 import io.stele.transport.tls.TlsException;

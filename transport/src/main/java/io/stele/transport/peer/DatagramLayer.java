@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import io.stele.transport.platform.UdpOffload;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;

@@ -29,7 +29,7 @@ final class DatagramWriter implements AutoCloseable {
         /** Writes all remaining bytes, or returns false if the socket is full. */
         boolean write(ByteBuffer bytes) throws IOException;
 
-        /** See {@link UdpOffload#segment}. */
+        /** See {@code UdpOffload.segment}. */
         boolean segment(int datagramLength);
 
         void onFailure(IOException failure);

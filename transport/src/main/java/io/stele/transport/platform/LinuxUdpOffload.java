@@ -2,7 +2,6 @@ package io.stele.transport.platform;
 
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
-import io.stele.transport.peer.UdpOffload;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
 

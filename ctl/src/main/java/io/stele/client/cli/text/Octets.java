@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.client.Bytes;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -54,37 +51,12 @@ public final class Octets {
         return isAscii(octets) ? octets : new String(bytes(octets), UTF_8);
     }
 
-    static boolean isAscii(String text) {
+    public static boolean isAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) >= 0x80) {
                 return false;
             }
         }
         return true;
-    }
-
-    /**
-     * The raw bytes of main's arguments. The JVM decodes them by the locale and loses what it cannot decode, in the C
-     * locale all non-ASCII bytes. If there are any, the arguments are taken from the end of the kernel's copy.
-     */
-    public static String[] arguments(String[] decoded, Path commandLine) {
-        boolean ascii = true;
-        for (String argument : decoded) {
-            ascii &= isAscii(argument);
-        }
-        if (ascii) {
-            return decoded;
-        }
-        String[] arguments = new String[decoded.length];
-        try {
-            String[] all = of(Files.readAllBytes(commandLine)).split("\0", -1);
-            int first = all.length - 1 - decoded.length;
-            System.arraycopy(all, first, arguments, 0, arguments.length);
-        } catch (IOException | IndexOutOfBoundsException e) {
-            for (int i = 0; i < arguments.length; i++) {
-                arguments[i] = utf8(decoded[i]);
-            }
-        }
-        return arguments;
     }
 }

@@ -1,4 +1,4 @@
-package io.stele.gateway.http;
+package io.stele.gateway.platform;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.stele.transport.metrics.MetricType;
@@ -12,17 +12,23 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** Metrics of the process and its JVM. */
-final class ProcessMetrics {
+public final class ProcessMetrics {
 
     private static final long BYTES_PER_KB = 1024;
 
     private final MetricsWriter out;
+    private final Path status;
 
-    ProcessMetrics(MetricsWriter out) {
+    public ProcessMetrics(MetricsWriter out) {
+        this(out, Path.of("/proc/self/status"));
+    }
+
+    ProcessMetrics(MetricsWriter out, Path status) {
+        this.status = status;
         this.out = out;
     }
 
-    void write() {
+    public void write() {
         var runtime = ManagementFactory.getRuntimeMXBean();
         out.family("process_start_time_seconds", "Process start time since the Unix epoch.", MetricType.GAUGE)
                 .seconds(TimeUnit.MILLISECONDS.toNanos(runtime.getStartTime()));
@@ -43,7 +49,7 @@ final class ProcessMetrics {
     /** Reads the memory figures from /proc, so they exist only on Linux. */
     private void memory() {
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
+            for (String line : Files.readAllLines(status)) {
                 if (line.startsWith("VmRSS:")) {
                     out.gauge("process_resident_memory_bytes", "Resident memory, including mapped files.", bytes(line));
                 } else if (line.startsWith("VmSize:")) {

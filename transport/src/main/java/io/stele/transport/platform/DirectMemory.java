@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.platform;
 
 import io.netty.util.internal.PlatformDependent;
 

@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.platform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.stele.transport.peer;
+package io.stele.transport.platform;
 
 import java.nio.channels.DatagramChannel;
 
