@@ -2,7 +2,7 @@ package io.stele.simulator;
 
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FaceConfig;
+import io.stele.server.config.FrontEndConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
@@ -89,7 +89,7 @@ public final class NodeSettings {
                 ThreadingMode.INVOKER,
                 AutoCompaction.OFF,
                 ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FaceConfig.DEFAULT,
+                FrontEndConfig.DEFAULT,
                 "error");
     }
 }

@@ -3,7 +3,7 @@ package io.stele.server.cli;
 import io.stele.server.Server;
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FaceConfig;
+import io.stele.server.config.FrontEndConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
@@ -84,7 +84,7 @@ final class CdsTrainingCommand implements Callable<Integer> {
                 ThreadingMode.SHARED,
                 AutoCompaction.OFF,
                 ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FaceConfig.DEFAULT,
+                FrontEndConfig.DEFAULT,
                 "error");
         return Server.launch(config, (agent, cause) -> {
             throw new IllegalStateException(agent + " failed", cause);

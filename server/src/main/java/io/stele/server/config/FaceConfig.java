@@ -4,13 +4,11 @@ import io.stele.transport.client.FaceSettings;
 import java.util.List;
 
 /**
- * The settings of the gRPC and HTTP front ends.
+ * The name of {@link FrontEndConfig} up to 0.3.0.
  *
- * @param settings passed to each front end
- * @param listenHttpUrls HTTP-only listeners; if there are any, the client listeners do not serve HTTP/1.1
- * @param listenMetricsUrls additional listeners for health checks and metrics
- * @param snapshotFormat what the Snapshot call of etcd's API returns
+ * @deprecated use {@link FrontEndConfig}
  */
+@Deprecated
 public record FaceConfig(
         FaceSettings settings,
         List<ListenUrl> listenHttpUrls,
@@ -18,20 +16,17 @@ public record FaceConfig(
         SnapshotFormat snapshotFormat) {
     public static final FaceConfig DEFAULT = new FaceConfig(FaceSettings.DEFAULT, List.of(), List.of());
 
-    static final int BCRYPT_COST_MIN = 4;
-    static final int BCRYPT_COST_MAX = 31;
-
     public FaceConfig(FaceSettings settings, List<ListenUrl> listenHttpUrls, List<ListenUrl> listenMetricsUrls) {
         this(settings, listenHttpUrls, listenMetricsUrls, SnapshotFormat.STELE);
     }
 
     public FaceConfig {
-        listenHttpUrls = List.copyOf(listenHttpUrls);
-        listenMetricsUrls = List.copyOf(listenMetricsUrls);
-        int cost = settings.bcryptCost();
-        if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX) {
-            throw new ConfigException(
-                    "--bcrypt-cost must be between " + BCRYPT_COST_MIN + " and " + BCRYPT_COST_MAX + ", got " + cost);
-        }
+        FrontEndConfig checked = new FrontEndConfig(settings, listenHttpUrls, listenMetricsUrls, snapshotFormat);
+        listenHttpUrls = checked.listenHttpUrls();
+        listenMetricsUrls = checked.listenMetricsUrls();
+    }
+
+    FrontEndConfig renamed() {
+        return new FrontEndConfig(settings, listenHttpUrls, listenMetricsUrls, snapshotFormat);
     }
 }

@@ -109,7 +109,7 @@ final class FrontEndOptions {
                     + " etcdutl reads too but that has no label indexes (default: ${DEFAULT-VALUE}).")
     private String snapshotFormat;
 
-    FaceConfig toConfig() {
+    FrontEndConfig toConfig() {
         if (maxConcurrentStreams < 0) {
             throw new ConfigException("--max-concurrent-streams must not be negative, got " + maxConcurrentStreams);
         }
@@ -127,7 +127,7 @@ final class FrontEndOptions {
                 isLeftAlone ? usual.keepaliveTimeoutMs() : timeoutMs,
                 new HttpAccess(names(cors), names(hostWhitelist), enableGrpcGateway),
                 metrics.equals("extensive"));
-        return new FaceConfig(
+        return new FrontEndConfig(
                 settings,
                 urls("--listen-client-http-urls", listenHttpUrls),
                 urls("--listen-metrics-urls", listenMetricsUrls),
@@ -151,7 +151,7 @@ final class FrontEndOptions {
     }
 
     private boolean hasValidCost() {
-        return bcryptCost >= FaceConfig.BCRYPT_COST_MIN && bcryptCost <= FaceConfig.BCRYPT_COST_MAX;
+        return bcryptCost >= FrontEndConfig.BCRYPT_COST_MIN && bcryptCost <= FrontEndConfig.BCRYPT_COST_MAX;
     }
 
     /** The items of a comma-separated list. */

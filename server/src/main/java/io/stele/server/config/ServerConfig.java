@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * @param threadingMode how the agents are spread over threads
  * @param autoCompaction automatic compaction of history
  * @param watchProgressNotifyMs interval between progress notifications on idle watches that request them
- * @param faces the settings of the gRPC and HTTP front ends
+ * @param frontEnds the settings of the gRPC and HTTP front ends
  * @param logLevel least severe level that is logged
  * @param optional the settings that have defaults
  */
@@ -45,7 +45,7 @@ public record ServerConfig(
         ThreadingMode threadingMode,
         AutoCompaction autoCompaction,
         long watchProgressNotifyMs,
-        FaceConfig faces,
+        FrontEndConfig frontEnds,
         String logLevel,
         OptionalSettings optional) {
 
@@ -127,6 +127,54 @@ public record ServerConfig(
             ThreadingMode threadingMode,
             AutoCompaction autoCompaction,
             long watchProgressNotifyMs,
+            FrontEndConfig frontEnds,
+            String logLevel) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                cluster,
+                heartbeatIntervalMs,
+                electionTimeoutMs,
+                maxRequestBytes,
+                maxTxnOps,
+                checkpointBytes,
+                walSegmentBytes,
+                quotaBackendBytes,
+                ioThreads,
+                threadingMode,
+                autoCompaction,
+                watchProgressNotifyMs,
+                frontEnds,
+                logLevel,
+                OptionalSettings.DEFAULT);
+    }
+
+    /**
+     * As in 0.3.0.
+     *
+     * @deprecated pass a {@link FrontEndConfig}
+     */
+    @Deprecated
+    @SuppressWarnings({"checkstyle:ParameterNumber", "InlineMeSuggester"})
+    public ServerConfig(
+            String name,
+            Path dataDirectory,
+            List<ListenUrl> listenClientUrls,
+            List<ListenUrl> advertiseClientUrls,
+            ClusterConfig cluster,
+            int heartbeatIntervalMs,
+            int electionTimeoutMs,
+            int maxRequestBytes,
+            int maxTxnOps,
+            long checkpointBytes,
+            int walSegmentBytes,
+            long quotaBackendBytes,
+            int ioThreads,
+            ThreadingMode threadingMode,
+            AutoCompaction autoCompaction,
+            long watchProgressNotifyMs,
             FaceConfig faces,
             String logLevel) {
         this(
@@ -146,9 +194,73 @@ public record ServerConfig(
                 threadingMode,
                 autoCompaction,
                 watchProgressNotifyMs,
-                faces,
+                faces.renamed(),
                 logLevel,
                 OptionalSettings.DEFAULT);
+    }
+
+    /**
+     * As in 0.3.0.
+     *
+     * @deprecated pass a {@link FrontEndConfig}
+     */
+    @Deprecated
+    @SuppressWarnings({"checkstyle:ParameterNumber", "InlineMeSuggester"})
+    public ServerConfig(
+            String name,
+            Path dataDirectory,
+            List<ListenUrl> listenClientUrls,
+            List<ListenUrl> advertiseClientUrls,
+            ClusterConfig cluster,
+            int heartbeatIntervalMs,
+            int electionTimeoutMs,
+            int maxRequestBytes,
+            int maxTxnOps,
+            long checkpointBytes,
+            int walSegmentBytes,
+            long quotaBackendBytes,
+            int ioThreads,
+            ThreadingMode threadingMode,
+            AutoCompaction autoCompaction,
+            long watchProgressNotifyMs,
+            FaceConfig faces,
+            String logLevel,
+            OptionalSettings optional) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                cluster,
+                heartbeatIntervalMs,
+                electionTimeoutMs,
+                maxRequestBytes,
+                maxTxnOps,
+                checkpointBytes,
+                walSegmentBytes,
+                quotaBackendBytes,
+                ioThreads,
+                threadingMode,
+                autoCompaction,
+                watchProgressNotifyMs,
+                faces.renamed(),
+                logLevel,
+                optional);
+    }
+
+    /**
+     * As in 0.3.0.
+     *
+     * @deprecated use {@link #frontEnds}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public FaceConfig faces() {
+        return new FaceConfig(
+                frontEnds.settings(),
+                frontEnds.listenHttpUrls(),
+                frontEnds.listenMetricsUrls(),
+                frontEnds.snapshotFormat());
     }
 
     /** A copy with other optional settings: {@code config.with(settings -> settings.clientTls(tls))}. */
@@ -172,7 +284,7 @@ public record ServerConfig(
                 threadingMode,
                 autoCompaction,
                 watchProgressNotifyMs,
-                faces,
+                frontEnds,
                 logLevel,
                 builder.build());
     }
@@ -210,8 +322,8 @@ public record ServerConfig(
     /** Throws {@link ConfigException} if a listener uses TLS and has no certificate. */
     public void requireCertificates() {
         requireCertificate("--listen-client-urls", listenClientUrls, clientTls(), "--");
-        requireCertificate("--listen-client-http-urls", faces.listenHttpUrls(), clientTls(), "--");
-        requireCertificate("--listen-metrics-urls", faces.listenMetricsUrls(), clientTls(), "--");
+        requireCertificate("--listen-client-http-urls", frontEnds.listenHttpUrls(), clientTls(), "--");
+        requireCertificate("--listen-metrics-urls", frontEnds.listenMetricsUrls(), clientTls(), "--");
         requireCertificate("--listen-peer-urls", cluster.listenPeerUrls(), peerTls(), "--peer-");
     }
 

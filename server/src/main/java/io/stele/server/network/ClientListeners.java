@@ -74,11 +74,11 @@ public final class ClientListeners implements AutoCloseable {
                 .queueBytesMax(QUEUED_BYTES_MAX)
                 .socketsMax(DescriptorBudget.clientSockets(
                         ClientLinkContext.CONNECTIONS_MAX_DEFAULT,
-                        !config.faces().listenMetricsUrls().isEmpty()))
+                        !config.frontEnds().listenMetricsUrls().isEmpty()))
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
         addClients(config.listenClientUrls(), clientUse());
-        addClients(config.faces().listenHttpUrls(), PortUse.HTTP);
-        addClients(config.faces().listenMetricsUrls(), PortUse.METRICS);
+        addClients(config.frontEnds().listenHttpUrls(), PortUse.HTTP);
+        addClients(config.frontEnds().listenMetricsUrls(), PortUse.METRICS);
         return context;
     }
 
@@ -99,7 +99,7 @@ public final class ClientListeners implements AutoCloseable {
                     Version.ETCD_API,
                     config.maxRequestBytes(),
                     config.electionTimeoutMs(),
-                    config.faces().settings(),
+                    config.frontEnds().settings(),
                     LOG::info,
                     tls::expiries));
         }
@@ -130,7 +130,7 @@ public final class ClientListeners implements AutoCloseable {
     }
 
     private PortUse clientUse() {
-        return config.faces().listenHttpUrls().isEmpty() ? PortUse.CLIENTS : PortUse.CLIENTS_WITHOUT_HTTP;
+        return config.frontEnds().listenHttpUrls().isEmpty() ? PortUse.CLIENTS : PortUse.CLIENTS_WITHOUT_HTTP;
     }
 
     private void addClients(List<ListenUrl> urls, PortUse use) {

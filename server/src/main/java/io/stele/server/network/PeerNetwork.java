@@ -4,6 +4,7 @@ import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
+import io.stele.server.platform.PeerBuffers;
 import io.stele.transport.peer.AeronPeerLink;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;

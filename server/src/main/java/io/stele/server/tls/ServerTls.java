@@ -97,8 +97,8 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
 
     private TlsContext openClient(ServerConfig config) {
         List<ListenUrl> urls = new ArrayList<>(config.listenClientUrls());
-        urls.addAll(config.faces().listenHttpUrls());
-        urls.addAll(config.faces().listenMetricsUrls());
+        urls.addAll(config.frontEnds().listenHttpUrls());
+        urls.addAll(config.frontEnds().listenMetricsUrls());
         if (urls.stream().noneMatch(ListenUrl::isTls)) {
             LOG.warn("ignoring --cert-file and --auto-tls because no client or metrics URL starts with https://");
             return null;

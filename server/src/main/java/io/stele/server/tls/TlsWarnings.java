@@ -17,7 +17,7 @@ final class TlsWarnings {
 
     static List<String> of(ServerConfig config) {
         List<ListenUrl> clients = new ArrayList<>(config.listenClientUrls());
-        clients.addAll(config.faces().listenHttpUrls());
+        clients.addAll(config.frontEnds().listenHttpUrls());
         List<ListenUrl> peers =
                 config.cluster().isListening() ? config.cluster().listenPeerUrls() : List.of();
         List<ListenUrl> exposed = new ArrayList<>(clients);

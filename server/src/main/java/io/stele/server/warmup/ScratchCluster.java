@@ -2,13 +2,13 @@ package io.stele.server.warmup;
 
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FaceConfig;
+import io.stele.server.config.FrontEndConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
-import io.stele.server.network.PeerBuffers;
 import io.stele.server.node.agent.FailStop;
+import io.stele.server.platform.PeerBuffers;
 import io.stele.transport.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.TlsContext;
@@ -106,7 +106,7 @@ public final class ScratchCluster implements AutoCloseable {
                         ThreadingMode.SHARED,
                         AutoCompaction.OFF,
                         ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                        FaceConfig.DEFAULT,
+                        FrontEndConfig.DEFAULT,
                         real.logLevel())
                 .with(settings -> settings.clientTls(hasClientTls ? tls : TlsSettings.NONE)
                         .peerTls(hasPeerTls ? tls : TlsSettings.NONE)

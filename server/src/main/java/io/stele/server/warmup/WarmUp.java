@@ -1,8 +1,8 @@
 package io.stele.server.warmup;
 
 import io.stele.server.config.ServerConfig;
-import io.stele.server.network.PeerBuffers;
 import io.stele.server.node.Node;
+import io.stele.server.platform.PeerBuffers;
 import io.stele.server.platform.ThreadScheduling;
 import java.io.IOException;
 import java.nio.file.Path;

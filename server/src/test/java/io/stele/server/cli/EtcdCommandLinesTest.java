@@ -91,8 +91,8 @@ class EtcdCommandLinesTest {
                 "--auth-token=jwt,sign-method=HS256,priv-key=k,x=y");
         assertEquals(ServerConfig.MAX_REQUEST_BYTES_MAX, config.maxRequestBytes());
         assertEquals(ServerConfig.MAX_TXN_OPS_MAX, config.maxTxnOps());
-        assertEquals(10, config.faces().settings().bcryptCost());
-        assertEquals(Integer.MAX_VALUE, config.faces().settings().streamsMax());
+        assertEquals(10, config.frontEnds().settings().bcryptCost());
+        assertEquals(Integer.MAX_VALUE, config.frontEnds().settings().streamsMax());
         assertEquals(0, config.cluster().rules().learnersMax());
         assertEquals(List.of(new ListenUrl("127.0.0.1", 1)), config.listenClientUrls());
         assertNull(config.optional().walDirectory());

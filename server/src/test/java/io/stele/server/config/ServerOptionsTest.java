@@ -69,23 +69,24 @@ final class ServerOptionsTest {
 
     @Test
     void shouldParseTheFrontEndFlagsAsEtcdDoes() {
-        FaceConfig usual = parse(Map.of()).faces();
-        assertEquals(FaceConfig.DEFAULT, usual);
-        FaceConfig faces = parse(
+        FrontEndConfig usual = parse(Map.of()).frontEnds();
+        assertEquals(FrontEndConfig.DEFAULT, usual);
+        FrontEndConfig frontEnds = parse(
                         Map.of("STELE_LISTEN_METRICS_URLS", "http://127.0.0.1:7001"),
                         "--listen-client-http-urls=http://127.0.0.1:7002,http://127.0.0.1:7003",
                         "--max-concurrent-streams=4294967295",
                         "--grpc-keepalive-min-time=0",
                         "--grpc-keepalive-interval=1m",
                         "--grpc-keepalive-timeout=1500us")
-                .faces();
-        assertEquals(List.of(new ListenUrl("127.0.0.1", 7001)), faces.listenMetricsUrls());
-        assertEquals(2, faces.listenHttpUrls().size());
-        assertEquals(Integer.MAX_VALUE, faces.settings().streamsMax());
-        assertEquals(300_000, faces.settings().keepaliveMinMs());
-        assertEquals(60_000, faces.settings().keepaliveIntervalMs());
-        assertEquals(2, faces.settings().keepaliveTimeoutMs());
-        FaceConfig leftAlone = parse(Map.of(), "--grpc-keepalive-interval=0").faces();
+                .frontEnds();
+        assertEquals(List.of(new ListenUrl("127.0.0.1", 7001)), frontEnds.listenMetricsUrls());
+        assertEquals(2, frontEnds.listenHttpUrls().size());
+        assertEquals(Integer.MAX_VALUE, frontEnds.settings().streamsMax());
+        assertEquals(300_000, frontEnds.settings().keepaliveMinMs());
+        assertEquals(60_000, frontEnds.settings().keepaliveIntervalMs());
+        assertEquals(2, frontEnds.settings().keepaliveTimeoutMs());
+        FrontEndConfig leftAlone =
+                parse(Map.of(), "--grpc-keepalive-interval=0").frontEnds();
         assertEquals(usual.settings(), leftAlone.settings());
     }
 

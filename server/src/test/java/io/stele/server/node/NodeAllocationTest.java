@@ -10,7 +10,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FaceConfig;
+import io.stele.server.config.FrontEndConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
@@ -132,7 +132,7 @@ class NodeAllocationTest {
                 ThreadingMode.INVOKER,
                 AutoCompaction.OFF,
                 ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FaceConfig.DEFAULT,
+                FrontEndConfig.DEFAULT,
                 "error");
         return Node.open(new NodeContext()
                 .config(config)

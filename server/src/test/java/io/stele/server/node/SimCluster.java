@@ -11,7 +11,7 @@ import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FaceConfig;
+import io.stele.server.config.FrontEndConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
@@ -448,7 +448,7 @@ public final class SimCluster implements AutoCloseable {
                 ThreadingMode.INVOKER,
                 autoCompaction,
                 ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FaceConfig.DEFAULT,
+                FrontEndConfig.DEFAULT,
                 "error");
     }
 

@@ -2,7 +2,7 @@ package io.stele.simulator.cluster;
 
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FaceConfig;
+import io.stele.server.config.FrontEndConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
@@ -41,8 +41,8 @@ public final class ClusterWorld {
     private static final long LEASE_POLL_INTERVAL_NS = 100 * SimTime.MS_NS;
 
     /** The simulator has no gateway, so of these settings only the bcrypt cost has an effect. */
-    private static final FaceConfig CHEAP_BCRYPT =
-            new FaceConfig(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false), List.of(), List.of());
+    private static final FrontEndConfig CHEAP_BCRYPT =
+            new FrontEndConfig(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false), List.of(), List.of());
 
     final Prng prng;
     final ClusterOptions options;

@@ -69,7 +69,7 @@ final class AccessControl implements AutoCloseable {
         this.state = state;
         this.responder = responder;
         AuthConfig auth = config.server().auth();
-        int bcryptCost = config.server().faces().settings().bcryptCost();
+        int bcryptCost = config.server().frontEnds().settings().bcryptCost();
         workers = new AuthWorkers(config.bootId());
         calls = new AuthCalls(raft, state, responder, time, submit);
         authenticator = new Authenticator(auth, bcryptCost, calls, workers, SystemEpochClock.INSTANCE, time.nanoTime());

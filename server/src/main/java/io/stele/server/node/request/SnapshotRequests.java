@@ -21,7 +21,7 @@ final class SnapshotRequests {
     private final Responder responder;
 
     SnapshotRequests(NodeConfig config, SnapshotStreams streams, StateView state, Responder responder) {
-        gatewayFormat = config.server().faces().snapshotFormat();
+        gatewayFormat = config.server().frontEnds().snapshotFormat();
         this.streams = streams;
         this.state = state;
         this.responder = responder;

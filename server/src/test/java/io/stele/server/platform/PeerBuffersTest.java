@@ -1,4 +1,4 @@
-package io.stele.server.network;
+package io.stele.server.platform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

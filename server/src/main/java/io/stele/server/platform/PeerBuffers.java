@@ -1,4 +1,4 @@
-package io.stele.server.network;
+package io.stele.server.platform;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -60,11 +60,11 @@ public final class PeerBuffers implements AutoCloseable {
     }
 
     /** Chooses the location of the buffers, and deletes those of dead processes. */
-    static PeerBuffers open(Path dataDirectory) {
+    public static PeerBuffers open(Path dataDirectory) {
         return open(dataDirectory, SHARED_MEMORY, ProcessHandle.current().pid());
     }
 
-    static PeerBuffers open(Path dataDirectory, Path sharedMemory, long pid) {
+    public static PeerBuffers open(Path dataDirectory, Path sharedMemory, long pid) {
         if (hasFreeSpace(sharedMemory)) {
             try {
                 sweep(sharedMemory, "stele-", pid);
@@ -91,19 +91,19 @@ public final class PeerBuffers implements AutoCloseable {
         return openOnDisk(dataDirectory);
     }
 
-    static PeerBuffers openOnDisk(Path dataDirectory) {
+    public static PeerBuffers openOnDisk(Path dataDirectory) {
         return new PeerBuffers(onDisk(dataDirectory), null, null);
     }
 
-    static Path onDisk(Path dataDirectory) {
+    public static Path onDisk(Path dataDirectory) {
         return dataDirectory.resolve("network");
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
-    boolean inMemory() {
+    public boolean inMemory() {
         return lockFile != null;
     }
 

@@ -1,0 +1,37 @@
+package io.stele.server.config;
+
+import io.stele.transport.client.FaceSettings;
+import java.util.List;
+
+/**
+ * The settings of the gRPC and HTTP front ends.
+ *
+ * @param settings passed to each front end
+ * @param listenHttpUrls HTTP-only listeners; if there are any, the client listeners do not serve HTTP/1.1
+ * @param listenMetricsUrls additional listeners for health checks and metrics
+ * @param snapshotFormat what the Snapshot call of etcd's API returns
+ */
+public record FrontEndConfig(
+        FaceSettings settings,
+        List<ListenUrl> listenHttpUrls,
+        List<ListenUrl> listenMetricsUrls,
+        SnapshotFormat snapshotFormat) {
+    public static final FrontEndConfig DEFAULT = new FrontEndConfig(FaceSettings.DEFAULT, List.of(), List.of());
+
+    static final int BCRYPT_COST_MIN = 4;
+    static final int BCRYPT_COST_MAX = 31;
+
+    public FrontEndConfig(FaceSettings settings, List<ListenUrl> listenHttpUrls, List<ListenUrl> listenMetricsUrls) {
+        this(settings, listenHttpUrls, listenMetricsUrls, SnapshotFormat.STELE);
+    }
+
+    public FrontEndConfig {
+        listenHttpUrls = List.copyOf(listenHttpUrls);
+        listenMetricsUrls = List.copyOf(listenMetricsUrls);
+        int cost = settings.bcryptCost();
+        if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX) {
+            throw new ConfigException(
+                    "--bcrypt-cost must be between " + BCRYPT_COST_MIN + " and " + BCRYPT_COST_MAX + ", got " + cost);
+        }
+    }
+}
