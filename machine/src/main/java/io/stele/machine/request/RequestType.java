@@ -49,6 +49,17 @@ import org.agrona.DirectBuffer;
  * The request table: one row for each request type, whichever protocol carried it. No row or column has a default. A
  * request in the schema without a row fails a test, and a row that {@code Handlers} or {@code StateMachine} does not
  * list fails the build.
+ *
+ * <p>A new request needs:
+ *
+ * <ol>
+ *   <li>Its messages in {@code client-messages.xml}.
+ *   <li>A row. A test fails without one, or if the quota cost contradicts the effect.
+ *   <li>A case in both {@code Handlers.execute} and {@code Commands.execute}, or the build fails. A write runs in the
+ *       state machine and anything else in {@code Handlers}; a read of replicated state also needs a case in {@code
+ *       Reads.read}.
+ *   <li>A call in each front end and client that offers it.
+ * </ol>
  */
 public enum RequestType {
     PUT(

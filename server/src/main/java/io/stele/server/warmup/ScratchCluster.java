@@ -28,6 +28,12 @@ import org.agrona.CloseHelper;
 /**
  * A leader and a follower inside this process, on the loopback interface, with data that is thrown away. They run the
  * same code as the real member, with TLS where it has TLS, and share nothing else with it.
+ *
+ * <p>The member starts a leader and a follower inside its own process, on the loopback interface, with TLS if it has
+ * TLS. It sends both 30,000 native and gRPC requests: puts, reads, transactions, deletes and lease grants, beside
+ * watches. The scratch members use about 150 MB under {@code .warm-up} in the data directory, and share no data,
+ * metrics or log with the real one. They run at low CPU priority. Authentication is not exercised. The TLS and AES-GCM
+ * paths add compiler work, so a secured member takes longer to reach full speed.
  */
 public final class ScratchCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";

@@ -7,6 +7,24 @@ package io.stele.storage.page;
  * reads the block. The caller asks again when those reads have ended, and executes its operation once nothing is
  * missing. The operation does not depend on its probe: a block that the probe overlooked, or that has been
  * evicted since, only makes the node thread wait. A cursor that a probe has used must seek again.
+ *
+ * <p>When each kind of work is probed, and what happens while it waits:
+ *
+ * <ul>
+ *   <li>Get, read-only transaction, first slice of a list or label query: Before it begins. It is parked, then
+ *       authorized again, and reads the state of that moment. Later requests of its connection may overtake it.
+ *   <li>Later slices: Each; after a miss, eight slices' worth. The read keeps its revision.
+ *   <li>Log entry, also in a WAL replay: From its append on, up to 256 entries ahead. The reads overlap the fsync.
+ *       Entries apply in order, so later ones wait.
+ *   <li>Watch events from the history, previous values: Each batch. The watchers' cursor stays.
+ *   <li>Sweep, relocation, scrub: Each step. The task rests.
+ *   <li>Snapshot, backup, {@code HashKV}: Each chunk; after a miss, 4 MiB. The transfer pauses.
+ * </ul>
+ *
+ * <ul>
+ *   <li>Short reads go first. Beyond its first two reads, an operation shares three quarters of the threads with the
+ *       other long ones. A block is read once for all that need it, and neighbours together.
+ * </ul>
  */
 public final class CacheProbe {
     /** Then the operation runs and waits: it needs more blocks than stay cached, or a long chain of them. */

@@ -18,5 +18,10 @@
  *       stays for 3 s. Aeron keeps the first bytes that it gets for a position, so it would never recover. Unfinished
  *       messages take at most 16 MiB in all.
  * </ul>
+ *
+ * <p>From feature level 3, each datagram also carries a GMAC tag under the same key and a nonce of its own, 32 bytes in
+ * all ({@code AuthenticatedDatagramDescriptor}). It is checked, with a window against replay, before Aeron sees the
+ * datagram. Each side offers this inside the TLS exchange, so a member that has not reached the level can still catch
+ * up, and no other host can turn it off.
  */
 package io.stele.transport.peer;

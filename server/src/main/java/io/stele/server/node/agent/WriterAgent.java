@@ -6,6 +6,18 @@ import org.agrona.concurrent.Agent;
 /**
  * Writes values to the page file and grows it, for the node's store and for that of an incoming snapshot. A store may
  * be closed at any time. Until {@link #wakers} is called, the node thread does this work itself.
+ *
+ * <ul>
+ *   <li>An entry is applied once the ring and the file have room for it. The node serves other requests meanwhile. It
+ *       writes or grows by itself only on a nearly full disk, or for more than an entry's length suggests, such as a
+ *       large delete.
+ *   <li>Writes keep their order, so a hole can be reused at once. A checkpoint or read view finishes the writes queued
+ *       before it.
+ *   <li>A failed write is not retried. The member stops, or is fenced if a shared block is unreadable. No root is
+ *       published over it.
+ *   <li>A restore, an import or an incoming snapshot is synced while it loads, whole regions at a time and without
+ *       rests. A restore reads its snapshot once, and computes the SHA-256 on another thread.
+ * </ul>
  */
 public final class WriterAgent implements Agent {
     private Wakeable node = Wakeable.NEVER_ASLEEP;

@@ -17,6 +17,12 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A membership change is checkpointed at once. After a restart, only other members can confirm that the last entries
  * are committed, and the removed member may have been the only other one.
+ *
+ * <p>The WAL to replay is bounded. Once the WAL has grown by half of {@code --checkpoint-bytes} during a checkpoint,
+ * the checkpoint stops pausing, and the leader admits one more interval in step with its progress. A restart replays
+ * about three intervals at most, at any store size, unless the disk stalls: the leader always admits another interval
+ * per 30 s, so writes slow down but never stop. Writes are not delayed while a checkpoint truncates the file, nor by a
+ * follower's checkpoint. No periodic checkpoint starts during the replay.
  */
 public final class Checkpoints {
     /** Changes are checkpointed at the latest after this time. */

@@ -47,6 +47,12 @@ import org.slf4j.LoggerFactory;
  * to the WAL.
  *
  * <p>A snapshot that fails verification is discarded too, and the leader is told.
+ *
+ * <p>The receiver computes the state digest as entries arrive and checks each live value against its hash. If digest,
+ * values, lease count or log index disagree with the sender's metadata, nothing is installed, both sides log an error,
+ * and the leader retries after 1 to 30 s. Old versions and tombstones are covered only by frame checksums, and session
+ * replies only by their outcome. Members and alarms are compared by the next corruption check. A change to the digest
+ * needs a new feature level, or releases would reject each other's snapshots.
  */
 public final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
