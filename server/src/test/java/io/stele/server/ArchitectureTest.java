@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.stele.server", "io.stele.machine", "io.stele.backup");
 
     private static final Set<Class<?>> MUTABLE_STATE = Set.of(
