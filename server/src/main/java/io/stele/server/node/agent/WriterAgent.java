@@ -74,6 +74,7 @@ public final class WriterAgent implements Agent {
         boolean wasAwaited = isAwaited;
         if (wasAwaited) {
             isAwaited = false;
+            node.wake(); // the previous pass may have made room already
         }
         int workCount = work(current) + work(incoming);
         if (wasAwaited) {
