@@ -51,6 +51,10 @@ final class Retention {
         }
         deletionsLeft = DELETIONS_PER_PASS;
         BackupFile oldestKept = snapshots.get(expiredCount(snapshots, nowMs));
+        List<BackupFile> listed = own.listing().snapshots();
+        if (listed.get(expiredCount(listed, nowMs)).index() < oldestKept.index()) {
+            return; // a snapshot that this member could not read has not expired; it may be intact, and so may its log
+        }
         BackupFile verified = verifier.verifiedSnapshot();
         boolean isVerified = verified != null && snapshots.contains(verified) && verified.index() <= oldestKept.index();
         // The log before a series' first snapshot stays until that expires: it may continue another member's series.

@@ -17,8 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Deletes the series that no member has written to since some time. The newest restorable series stays, and nothing is
- * deleted until its newest snapshot has been read back.
+ * Deletes the series that no member has written to since some time. The series that hold the newest restorable state
+ * stay, and nothing is deleted until the snapshot that it begins with has been read back.
  */
 public final class Pruning {
     /** What is to happen to a series. {@code whyKept} is null if it is to be deleted. */
@@ -36,29 +36,47 @@ public final class Pruning {
     /**
      * Plans for the series of the {@code selected} histories that were last written before {@code beforeMs}.
      *
-     * @param isForced whether the newest restorable series may be deleted too
+     * @param isForced whether age alone decides
      */
     public Pruning(Catalog catalog, List<History> selected, long beforeMs, boolean isForced) {
-        newest = isForced
+        History newestHistory = isForced
                 ? null
                 : catalog.histories().stream()
-                        .flatMap(history -> history.series().stream())
-                        .filter(content -> !content.spans().isEmpty())
-                        .max(Comparator.comparingLong(Pruning::restorableUntilMs))
+                        .filter(history -> !history.spans().isEmpty())
+                        .max(Comparator.comparingLong(history -> restorableUntilMs(history.spans())))
                         .orElseThrow(() -> new BackupException(
                                 catalog.directory() + " holds nothing restorable; prune needs --history and --force"));
+        newest = isForced
+                ? null
+                : newestHistory.series().stream()
+                        .filter(content -> !content.spans().isEmpty())
+                        .max(Comparator.comparingLong(content -> restorableUntilMs(content.spans())))
+                        .orElseThrow();
         for (History history : selected) {
             for (SeriesContent content : history.series()) {
-                long writtenMs = Math.max(content.last().timeMs(), restorableUntilMs(content));
-                String whyKept = writtenMs >= beforeMs ? "it is newer than --older-than" : null;
-                steps.add(new Step(
-                        content, writtenMs, content == newest ? "it is the newest restorable series" : whyKept));
+                String whyKept = null;
+                if (content == newest) {
+                    whyKept = "it is the newest restorable series";
+                } else if (history == newestHistory
+                        && content.last().index() > newestSpan().last().index()) {
+                    whyKept = "it continues the newest restorable series";
+                } else if (content.lastWrittenMs() >= beforeMs) {
+                    whyKept = "it is newer than --older-than";
+                } else if (content.hasUnreadableIdleMark() && !isForced) {
+                    whyKept = "an idle mark cannot be read, so it may be in use; pass --history and --force";
+                }
+                steps.add(new Step(content, content.lastWrittenMs(), whyKept));
             }
         }
     }
 
-    private static long restorableUntilMs(SeriesContent content) {
-        return content.spans().stream().mapToLong(Span::endTimeMs).max().orElse(0);
+    private static long restorableUntilMs(List<Span> spans) {
+        return spans.stream().mapToLong(Span::endTimeMs).max().orElse(0);
+    }
+
+    private Span newestSpan() {
+        List<Span> spans = newest.spans();
+        return spans.get(spans.size() - 1);
     }
 
     public List<Step> steps() {
@@ -70,8 +88,7 @@ public final class Pruning {
         List<Step> deletions =
                 steps.stream().filter(step -> step.whyKept == null).toList();
         if (newest != null && !deletions.isEmpty()) {
-            List<Span> spans = newest.spans();
-            List<BackupFile> snapshots = spans.get(spans.size() - 1).snapshots();
+            List<BackupFile> snapshots = newestSpan().snapshots();
             try {
                 new StoredSnapshot(newest.series(), snapshots.get(snapshots.size() - 1)).verify(progress);
             } catch (BackupException e) {

@@ -5,6 +5,7 @@ import static io.stele.backup.pack.PackDescriptor.TAIL_LENGTH;
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
+import io.stele.backup.MissingKeyException;
 import io.stele.backup.Series;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -43,7 +44,7 @@ public final class PackedStore implements BackupStore {
         return new PackedStore(store, keys, isCompressed, false);
     }
 
-    /** A missing key is an {@link IOException}, so that a restore does not settle for an older state. */
+    /** A missing key is a {@link MissingKeyException}, which fails a command only if it needs that file. */
     public static BackupStore encryptedForReading(BackupStore store, KeyFile keys) {
         return new PackedStore(store, keys, false, true);
     }
@@ -129,7 +130,7 @@ public final class PackedStore implements BackupStore {
         String problem = describe(file) + " is encrypted with key " + Key.name(id) + ", which is not in " + keys.path()
                 + " (it has " + String.join(", ", keys.ids()) + ")";
         if (needsAllKeys) {
-            throw new IOException(problem);
+            throw new MissingKeyException(problem);
         }
         throw new BackupException(problem);
     }

@@ -2,6 +2,7 @@ package io.stele.backup.restore;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
+import io.stele.backup.MissingKeyException;
 import io.stele.backup.Point;
 import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
@@ -38,7 +39,7 @@ final class Lineage {
                 if (verdict != Verdict.UNKNOWN) {
                     return verdict;
                 }
-            } catch (BackupException e) {
+            } catch (BackupException | MissingKeyException e) {
                 reading.warn(e.getMessage());
             } catch (NoSuchFileException e) {
                 // it has just expired

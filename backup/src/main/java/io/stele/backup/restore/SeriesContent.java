@@ -3,6 +3,7 @@ package io.stele.backup.restore;
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.IoFailures;
+import io.stele.backup.MissingKeyException;
 import io.stele.backup.Point;
 import io.stele.backup.SegmentIndex;
 import io.stele.backup.SegmentReader;
@@ -24,6 +25,7 @@ public final class SeriesContent {
     private final List<Point> idleMarks;
     private final List<Run> runs = new ArrayList<>();
     private final SegmentIndex segments;
+    private boolean hasUnreadableIdleMark;
     private BackupFile last;
     private long segmentCount;
     private long byteCount;
@@ -59,6 +61,16 @@ public final class SeriesContent {
     /** The file that reaches furthest; null if there is none. */
     public BackupFile last() {
         return last;
+    }
+
+    /** The newest time in its files and readable idle marks. */
+    public long lastWrittenMs() {
+        return idleMarks.stream().mapToLong(Point::timeMs).reduce(last.timeMs(), Math::max);
+    }
+
+    /** If so, a member may have written to it after {@link #lastWrittenMs}. */
+    public boolean hasUnreadableIdleMark() {
+        return hasUnreadableIdleMark;
     }
 
     public int snapshotCount() {
@@ -101,7 +113,8 @@ public final class SeriesContent {
         for (String path : first.idleFiles()) {
             try {
                 marks.add(SegmentReader.readPoint(series.store(), series.clusterId(), path));
-            } catch (BackupException | NoSuchFileException e) {
+            } catch (BackupException | MissingKeyException | NoSuchFileException e) {
+                hasUnreadableIdleMark |= !(e instanceof NoSuchFileException);
                 reading.warn("ignoring an idle mark: " + IoFailures.describe(e));
             }
         }

@@ -36,7 +36,7 @@ final class BackupPruneCommand implements Callable<Integer> {
                     + " --history: " + AGE_DEFAULT + ").")
     private String olderThan;
 
-    @Option(names = "--force", description = "With --history: delete it even if it is the newest restorable one.")
+    @Option(names = "--force", description = "With --history: delete it even if it is the newest, or may be in use.")
     private boolean isForced;
 
     @Option(names = "--yes", description = "Carry out the plan.")

@@ -45,6 +45,7 @@ final class BackupRepairTest {
         cluster.until("a verification", () -> backup.status(member).verifiedTimeMs() > 0);
         List<Path> files = files(backup.directory(), suffix);
         Path file = files.get(files.size() / 2);
+        List<Path> log = files(backup.directory(), ".log");
         damage(file, isTruncated);
         long damagedMs = backup.nowMs();
         backup.isFull = true;
@@ -59,6 +60,8 @@ final class BackupRepairTest {
         backup.awaitBackedUp();
         assertTrue(backup.status(member).verifiedTimeMs() > damagedMs);
         assertEquals(61, restore(Target.latest(backup.history())).revision());
+        cluster.rounds(500);
+        assertTrue(Files.exists(file) && log.stream().allMatch(Files::exists), "nothing has expired");
     }
 
     @Test

@@ -113,6 +113,32 @@ final class BackupStorageTest {
     }
 
     @Test
+    void shouldIgnoreAnIdleMarkAndAnotherHistoryUnderARemovedKey() throws Exception {
+        use(false, true);
+        backUp("old");
+        Set<String> old = files().keySet();
+        assertTrue(old.stream().anyMatch(name -> name.endsWith(".idle")));
+        stele(0, "backup", "key", "rotate", root + "/key");
+        stele(0, "backup", "key", "remove", root + "/key", keyId);
+        backUp("new");
+        List<String> names = historyNames();
+
+        assertEquals(2, names.size());
+        backup(0, "verify", "--work-dir=" + root, "--history=" + names.get(1));
+        backup(0, "restore", "--data-dir=" + root + "/restored", "--history=" + names.get(1));
+        String refusal = backup(1, "restore", "--data-dir=" + root + "/refused", "--history=" + names.get(0));
+        assertTrue(
+                refusal.strip()
+                        .lines()
+                        .reduce((first, last) -> last)
+                        .orElseThrow()
+                        .contains(keyId),
+                refusal);
+        assertTrue(backup(0, "prune", "--older-than=0s", "--yes").contains("may be in use"));
+        assertTrue(files().keySet().containsAll(old));
+    }
+
+    @Test
     void shouldDetectDamageToAnyFile() throws Exception {
         use(true, true);
         backUp("m");
