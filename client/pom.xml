@@ -214,6 +214,7 @@
                     requires transitive stele.transport;
                     requires transitive org.agrona;
                     requires java.logging;
+                    requires java.naming;
                     requires jdk.unsupported;
                     requires static micrometer.core;
                     requires static org.slf4j;
