@@ -142,7 +142,7 @@ public final class NodeAgent implements Agent {
                 throw e;
             }
             state.integrity().fence(e.getMessage());
-            return 1;
+            return 1 + log.drain(logOutput); // a cycle never ends with Raft ahead of the WAL
         }
     }
 

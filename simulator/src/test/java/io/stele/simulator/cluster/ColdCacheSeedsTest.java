@@ -37,6 +37,12 @@ final class ColdCacheSeedsTest {
         assertEquals(List.of(), missing(total));
     }
 
+    /** A read meets a damaged page in the duty cycle in which an append has advanced the commit index. */
+    @Test
+    void shouldWriteAcceptedEntriesWhenDamageEndsTheCycle() {
+        run(200_570);
+    }
+
     private static List<Sometimes> missing(Coverage total) {
         return REQUIRED.stream()
                 .filter(situation -> total.count(situation) == 0)
