@@ -239,7 +239,7 @@ final class DiskStoredFile implements StoredFile {
             }
             return !discarded.hasRemaining();
         } catch (IOException e) {
-            return false; // whoever needs the range reads it again, and reports the error
+            return false; // the node thread reads the range again, and reports the error
         }
     }
 

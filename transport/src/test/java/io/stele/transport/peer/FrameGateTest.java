@@ -203,7 +203,7 @@ class FrameGateTest {
         assertTrue(!said.contains("refuse 9"));
         assertEquals(0, counters.refused(PeerRefusal.CLONE));
         say(new FrameSealer(new PeerIdentity(1, 9, 6)));
-        assertEquals(2, received.frames.size(), "the third boot is believed, as nobody has answered in time");
+        assertEquals(2, received.frames.size(), "the third boot ID is accepted, as no process has answered");
     }
 
     @Test
