@@ -22,6 +22,7 @@ final class History {
     private long highestRevision;
     private boolean isVerifying;
     private boolean mustVerifyAgain;
+    private boolean isInDoubt;
     private volatile long restoreCount;
 
     History(SteleClient client, Runnable onRestore) {
@@ -36,6 +37,11 @@ final class History {
     /** Whether requests currently go to this cluster. A watch on another would not match their results. */
     synchronized boolean isCurrent(long otherClusterId) {
         return clusterId == otherClusterId;
+    }
+
+    /** Whether the client has reconnected and does not know yet if the cluster was restored meanwhile. */
+    synchronized boolean isInDoubt() {
+        return isInDoubt;
     }
 
     synchronized void onRevision(long otherClusterId, long revision) {
@@ -69,6 +75,7 @@ final class History {
                 return;
             }
             isVerifying = true;
+            isInDoubt = true;
             expected = highestRevision;
             count = restoreCount;
         }
@@ -97,7 +104,8 @@ final class History {
 
     private synchronized void finish(boolean mustRetry) {
         isVerifying = false;
-        if (mustRetry || mustVerifyAgain) {
+        isInDoubt = mustRetry || mustVerifyAgain;
+        if (isInDoubt) {
             client.schedule(this::verify, mustRetry ? RETRY_NS : 0);
         }
     }

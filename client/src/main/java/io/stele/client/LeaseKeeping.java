@@ -89,7 +89,7 @@ public final class LeaseKeeping implements AutoCloseable {
 
     private void onAnswer(long sentNs, long ttl) {
         if (ttl <= 0) {
-            lose("lease expired or revoked");
+            lose(renewals.whyGone());
         } else if (!isOver.get()) {
             long ttlNs = TimeUnit.SECONDS.toNanos(ttl);
             synchronized (this) {

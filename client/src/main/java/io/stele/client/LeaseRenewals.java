@@ -49,6 +49,12 @@ final class LeaseRenewals implements AutoCloseable {
         return leases.renew(leaseId);
     }
 
+    /** Why the server does not know a lease. A renewal's reply can overtake the check for a restore. */
+    String whyGone() {
+        boolean mayBeRestored = leases.owner().history().isInDoubt();
+        return "lease expired or revoked" + (mayBeRestored ? ", or the cluster was restored" : "");
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the tasks do not throw
     void schedule(Runnable task, long delayNs) {
         try {

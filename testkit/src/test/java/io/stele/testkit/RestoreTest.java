@@ -58,7 +58,8 @@ final class RestoreTest {
 
         void assertRestoreSeen() throws InterruptedException {
             assertTrue(end.join().isRestore());
-            assertTrue(session.lost().join().contains("restored"));
+            assertTrue(
+                    session.lost().join().contains("restored"), session.lost().join());
             assertEquals(
                     ErrorCode.ABORTED,
                     assertThrows(SteleException.class, () -> BlockingClient.await(pending))
