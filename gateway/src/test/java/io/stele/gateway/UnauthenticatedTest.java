@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.agrona.CloseHelper;
@@ -142,6 +143,30 @@ class UnauthenticatedTest {
             out.write(RawHttp2.encode(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, RawHttp2.REQUEST));
             out.write(RawHttp2.encode(RawHttp2.DATA, 0, 1, new byte[] {0, 0, 16, 0, 0}));
             expect(socket, NO_USER);
+        }
+    }
+
+    @Test
+    void shouldLetARefusedWebSocketClientFinishSending() throws Exception {
+        try (Socket socket = connect(secured.node.port())) {
+            OutputStream out = socket.getOutputStream();
+            out.write("""
+                    GET /v3/kv/put HTTP/1.1
+                    Host: localhost
+                    Connection: Upgrade
+                    Upgrade: websocket
+                    Sec-WebSocket-Version: 13
+                    Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==
+
+                    """.replace("\n", "\r\n").getBytes(UTF_8));
+            expect(socket, "\r\n\r\n");
+            out.write(HexFormat.of().parseHex("81feea6000000000")); // a masked text frame of 60,000 bytes
+            out.write(new byte[20_000]);
+            expect(socket, NO_USER);
+            socket.getInputStream().readAllBytes();
+            for (int i = 0; i < 40; i++) {
+                out.write(new byte[1_000]); // fails once the server has reset the connection
+            }
         }
     }
 

@@ -169,8 +169,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
         if (!isOver) {
             isOver = true;
             call.onEnd(code);
-            output.then(
-                    () -> channel.writeAndFlush(new CloseWebSocketFrame()).addListener(ChannelFutureListener.CLOSE));
+            output.then(() -> LingeringClose.after(channel.writeAndFlush(new CloseWebSocketFrame())));
         }
     }
 
