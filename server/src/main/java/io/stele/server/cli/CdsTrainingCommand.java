@@ -40,6 +40,7 @@ final class CdsTrainingCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        Main.commandLine().parseArgs("--name=m"); // this run has not read the server's flags
         Path directory = Files.createTempDirectory("stele-rehearsal");
         List<InitialMember> members = Arrays.stream(FreePorts.find(2))
                 .mapToObj(port -> new InitialMember("m" + port, List.of(new ListenUrl(HOST, port))))

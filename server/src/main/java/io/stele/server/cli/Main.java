@@ -60,14 +60,6 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "70:Storage or internal failure; read the log before restarting.",
             "71:Out of file descriptors, threads or memory; the data is intact."
         },
-        subcommands = {
-            LocalCommand.class,
-            CheckCommand.class,
-            SnapshotCommand.class,
-            BackupCommand.class,
-            ImportCommand.class,
-            CdsTrainingCommand.class
-        },
         versionProvider = VersionText.class,
         sortOptions = false)
 public final class Main implements Callable<Integer> {
@@ -122,13 +114,25 @@ public final class Main implements Callable<Integer> {
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
         NameCache.disable();
+        NativeLibraries.skipSystemSearch();
         System.exit(run(args));
     }
 
     /** The command with all its flags and subcommands. */
     static CommandLine commandLine() {
-        CommandLine commandLine = new CommandLine(new Main());
-        EtcdFlags.addTo(commandLine.getCommandSpec());
+        return commandLine(List.of("--help"));
+    }
+
+    /** Only the parts that these arguments can use: picocli takes about a millisecond to read each flag. */
+    private static CommandLine commandLine(List<String> args) {
+        CommandLine commandLine;
+        if (Subcommands.isFirst(args)) {
+            commandLine = new CommandLine(CommandLine.Model.CommandSpec.create().name("stele"));
+        } else {
+            commandLine = new CommandLine(new Main());
+            EtcdFlags.addTo(commandLine.getCommandSpec());
+        }
+        Subcommands.addTo(commandLine, args);
         commandLine.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, GroupedHelp::render);
 
         CommandLine.ITypeConverter<Boolean> booleans = GoBoolean::parse;
@@ -155,7 +159,7 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command line and returns its exit code. */
     public static int run(String[] args) {
-        CommandLine commandLine = commandLine();
+        CommandLine commandLine = commandLine(List.of(args));
         String[] today = EtcdFlags.today(commandLine.getCommandSpec(), args);
         try {
             commandLine.setDefaultValueProvider(ServerOptions.defaults(System.getenv(), today));

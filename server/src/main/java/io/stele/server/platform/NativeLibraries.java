@@ -39,6 +39,11 @@ public final class NativeLibraries {
         PROPERTIES.forEach(name -> System.getProperties().putIfAbsent(name, directory));
     }
 
+    /** Keeps JNA from running {@code ldconfig}, in a process that binds only the C library. */
+    public static void skipSystemSearch() {
+        System.getProperties().putIfAbsent("jna.platform.library.path", "");
+    }
+
     /** Before the first start, the directory in which the data directory will be created stands in for it. */
     static List<Path> candidates(Path temporary, Path dataDirectory) {
         Path volume = dataDirectory.toAbsolutePath();

@@ -1,0 +1,33 @@
+package io.stele.server.cli;
+
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** The subcommands of {@code stele}, by name, so that a start reads the flags of only those that it needs. */
+final class Subcommands {
+    private static final List<Map.Entry<String, Class<?>>> ALL = List.of(
+            Map.entry("local", LocalCommand.class),
+            Map.entry("check", CheckCommand.class),
+            Map.entry("snapshot", SnapshotCommand.class),
+            Map.entry("backup", BackupCommand.class),
+            Map.entry("import-etcd", ImportCommand.class),
+            Map.entry("rehearse", CdsTrainingCommand.class));
+
+    private Subcommands() {}
+
+    /** Whether the arguments begin with a subcommand, and so have none of the server's flags. */
+    static boolean isFirst(List<String> args) {
+        return !args.isEmpty() && ALL.stream().anyMatch(entry -> entry.getKey().equals(args.get(0)));
+    }
+
+    /** Adds those that the arguments name; all of them for the help, or if arguments come from a file. */
+    static void addTo(CommandLine parent, List<String> args) {
+        boolean needsAll = !isFirst(args) && args.stream().anyMatch(arg -> arg.matches("(--?help|-h)(=.*)?|@.*"));
+        for (Map.Entry<String, Class<?>> entry : ALL) {
+            if (needsAll || args.contains(entry.getKey())) {
+                parent.addSubcommand(entry.getKey(), entry.getValue());
+            }
+        }
+    }
+}
