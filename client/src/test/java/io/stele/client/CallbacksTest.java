@@ -29,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -181,6 +182,7 @@ final class CallbacksTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRenewAndCloseWhileEveryKindOfCallbackBlocks() throws Exception {
         CountDownLatch blocked = new CountDownLatch(5);
         Supplier<Void> block = () -> {
@@ -324,6 +326,7 @@ final class CallbacksTest {
 
     /** The request timeout does not include the handler's time. */
     @Test
+    @Tag("slow")
     void shouldNotCountAHandlersTimeAgainstTheTimeout() {
         for (int i = 0; i < 2 * FakeServer.RANGE_CHUNK; i++) {
             server.store().put(key(i), Bytes.EMPTY);

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -389,6 +390,7 @@ class SteleClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFailAtTheRequestTimeout() {
         try (SteleClient client = SteleClient.connect(
                 new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {

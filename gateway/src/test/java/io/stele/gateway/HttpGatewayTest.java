@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -77,6 +78,7 @@ class HttpGatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStreamLongResponses() throws Exception {
         String value = "AAAA".repeat(300_000);
         for (int i = 0; i < 10; i++) {
@@ -107,6 +109,7 @@ class HttpGatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSendALongRevisionAsOneLine() throws Exception {
         String value = "AAAA".repeat(300_000);
         for (int i = 0; i < LONG_EVENTS; i++) {

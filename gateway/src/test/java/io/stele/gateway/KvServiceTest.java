@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -221,6 +222,7 @@ class KvServiceTest {
 
     /** The client interleaves the puts, so together they exceed what the node admits at once. */
     @Test
+    @Tag("slow")
     void shouldLetManyBigPutsWaitInsteadOfRefusingThem() throws Exception {
         KVGrpc.KVFutureStub future = KVGrpc.newFutureStub(node.channel());
         ByteString value = ByteString.copyFrom(new byte[1_300_000]);

@@ -33,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -192,6 +193,7 @@ class WrongInputTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseAWatchBeyondTheLimitAndEndAllWithTheirStream() throws Exception {
         Watches watches = new Watches();
         for (int i = 0; i < WATCHES_PER_STREAM_MAX; i++) {

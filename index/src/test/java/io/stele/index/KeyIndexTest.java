@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -164,6 +165,7 @@ class KeyIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAllocateNothingPerOperation() {
         IndexContext context = new IndexContext().firstCapacity(KEY_SPACE * 2L).buildInBackground(false);
         try (KeyIndex index = new ChronicleKeyIndex(context)) {

@@ -15,6 +15,7 @@ import io.stele.transport.codec.TokenAction;
 import io.stele.transport.codec.TokenRequestEncoder;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -62,6 +63,7 @@ class FairEvictionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("slow")
     void shouldKeepTheTokensOfOtherUsers(int level) {
         try (MachineFixture fixture = atLevel(level)) {
             long ofRoot = issueToken(fixture, "root");

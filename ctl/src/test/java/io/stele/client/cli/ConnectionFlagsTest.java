@@ -16,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -94,6 +95,7 @@ final class ConnectionFlagsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotFollowPlaintextUrlsFromATlsEndpoint() {
         assertEquals(1, run(Map.of(), "endpoint status --cluster --endpoints https://x:1"));
         assertTrue(out.toString(UTF_8).contains("only plaintext URLs"), out.toString(UTF_8));

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ class FuzzReplayTest {
 
     @ParameterizedTest
     @MethodSource("names")
+    @Tag("slow")
     void shouldSurvive(String name, @TempDir Path directory) throws IOException {
         SplittableRandom random = new SplittableRandom(name.hashCode());
         try (FuzzTarget target = Fuzzer.open(name, directory)) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One key with thousands of versions: a read at each revision finds the right one, also after compactions. */
@@ -25,6 +26,7 @@ class VersionChainTest {
     private final List<String> valueAt = new ArrayList<>(List.of("", ""));
 
     @Test
+    @Tag("slow")
     void shouldFindEachVersionOfALongHistory() {
         try (MachineFixture fixture = new MachineFixture()) {
             write(fixture, new Random(1), VERSIONS);

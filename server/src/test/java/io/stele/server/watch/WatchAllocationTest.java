@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Recording, matching and sending events allocates nothing on the node's thread. */
@@ -53,6 +54,7 @@ class WatchAllocationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAllocateNothingPerEvent() {
         IndexContext indexContext = new IndexContext().firstCapacity(4 * PUTS).buildInBackground(false);
         try (FileStore files = new SimDisk().mount();

@@ -15,6 +15,7 @@ final class BackupSeedsTest {
     private static final int SEEDS_MAX = 300;
 
     @Test
+    @Tag("slow")
     void shouldBackUpDeterministically() {
         assertEquals(run(1).traceHash(), run(1).traceHash());
     }

@@ -22,6 +22,7 @@ final class ColdCacheSeedsTest {
             Sometimes.PARKED_ACROSS_PERMISSION_CHANGE);
 
     @Test
+    @Tag("slow")
     void shouldParkReadsDeterministically() {
         assertEquals(run(1).traceHash(), run(1).traceHash());
     }

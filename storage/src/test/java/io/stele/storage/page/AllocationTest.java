@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hot-path operations allocate nothing. */
@@ -21,6 +22,7 @@ final class AllocationTest {
     private final Cursor cursor = store.tree(0).cursor();
 
     @Test
+    @Tag("slow")
     void shouldAllocateNothingPerOperation() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long id = Thread.currentThread().getId();

@@ -15,6 +15,7 @@ import io.stele.storage.file.sim.SimDisk;
 import java.util.Arrays;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damages a small log at every position. It must never return a wrong entry or silently lose a synced one. */
@@ -85,6 +86,7 @@ class WalDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNoticeAFlippedBitInAnyByte() {
         SimDisk intact = log(true);
         Random random = new Random(3);

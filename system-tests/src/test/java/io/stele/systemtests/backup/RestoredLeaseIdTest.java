@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -23,6 +24,7 @@ class RestoredLeaseIdTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void shouldIssueNewIdsAfterEachRestoreOfOneSnapshot() throws Exception {
         Path snapshot = directory.resolve("snapshot");
         Set<Long> issued = new HashSet<>();

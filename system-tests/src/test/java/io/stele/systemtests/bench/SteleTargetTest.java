@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ class SteleTargetTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeSlowAndNotRefusedWhenTheLoadIsMoreThanAConnectionTakes(@TempDir Path directory)
             throws InterruptedException {
         try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {

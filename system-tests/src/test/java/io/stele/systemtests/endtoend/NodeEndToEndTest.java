@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -217,6 +218,7 @@ final class NodeEndToEndTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeLongKeysUpToTheLimitAndRefuseLongerOnes() throws Exception {
         assertError("etcdserver: request is too large", client.kv().put("k".repeat(32_001), "v"));
         for (int length : new int[] {3_000, 32_000}) {

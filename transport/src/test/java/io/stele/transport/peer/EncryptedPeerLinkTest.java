@@ -69,6 +69,7 @@ class EncryptedPeerLinkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldHideFramesFromConversionThroughRekeyAndRestart(boolean atLevelThree) throws IOException {
         authenticatesDatagrams = atLevelThree;
         Member one = new Member(1, trusted("one"), freePort());

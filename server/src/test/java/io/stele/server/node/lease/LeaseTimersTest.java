@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTimersTest {
@@ -37,6 +38,7 @@ class LeaseTimersTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithALinearScan() {
         for (long seed = 1; seed <= 20; seed++) {
             new Comparison(seed).run();

@@ -19,6 +19,7 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Followers forward their clients' requests over a network that repeats, delays and drops frames. */
@@ -88,6 +89,7 @@ final class ForwardedRequestsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldApplyBackPressureInsteadOfRefusingWhenTheQueueIsFull() {
         BackPressure backPressure = new BackPressure();
         try (SimCluster cluster = new SimCluster(3, backPressure)) {
