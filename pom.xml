@@ -81,7 +81,10 @@
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>12.3.1</checkstyle.version><!-- 13 needs JDK 21 -->
 
-    <compiler.analysis>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR</compiler.analysis>
+    <!-- The profiles "lint" and "slow" add Spotless, Checkstyle and Error Prone, which take longer than the quick tests. -->
+    <lint.phase>none</lint.phase>
+    <compiler.analysis>-Xlint:all,-processing</compiler.analysis>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR</errorprone.plugin>
 
     <!-- What the libraries need of the JVM: one list, for tests and for bin/. -->
     <jvm.flags>"@${maven.multiModuleProjectDirectory}/config/jvm.flags" -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.flags>
@@ -334,6 +337,31 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
+      <!-- Error Prone sees only what is compiled, so classes from an earlier build must not count as up to date. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>recompile</id>
+            <phase>${lint.phase}</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.outputDirectory}</directory>
+                </fileset>
+                <fileset>
+                  <directory>${project.build.testOutputDirectory}</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -354,7 +382,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>validate</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -385,7 +413,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>validate</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -467,9 +495,26 @@
   </build>
 
   <profiles>
-    <!-- Both test tiers. Naming tests with -Dtest also activates it, so that a named slow test runs. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <lint.phase>validate</lint.phase>
+        <compiler.analysis>${errorprone.plugin}</compiler.analysis>
+      </properties>
+    </profile>
+    <!-- Everything: the linters and both test tiers. -->
     <profile>
       <id>slow</id>
+      <properties>
+        <lint.phase>validate</lint.phase>
+        <compiler.analysis>${errorprone.plugin}</compiler.analysis>
+        <test.excludedTags/>
+        <test.compilerInUse>${test.compiler}</test.compilerInUse>
+      </properties>
+    </profile>
+    <!-- A test that is named with -Dtest runs even if it is slow. -->
+    <profile>
+      <id>named-tests</id>
       <activation>
         <property>
           <name>test</name>
@@ -486,8 +531,6 @@
       <properties>
         <compiler.analysis>-Xlint:none</compiler.analysis>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
         <enforcer.skip>true</enforcer.skip>
       </properties>
     </profile>
