@@ -1,10 +1,10 @@
 """cold-reads.py PID PAGE_FILE PORT KEYS: the measurements of scripts/cold-reads."""
 import base64
-import ctypes
 import http.client
 import json
 import os
 import random
+import subprocess
 import sys
 import threading
 import time
@@ -13,7 +13,6 @@ from pathlib import Path
 
 CLIENTS = 16
 BLOCK_BYTES = 4096
-SYS_PROCESS_MADVISE, MADV_PAGEOUT = 440, 21
 
 pid, page_file, port, key_count = int(sys.argv[1]), os.path.realpath(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4])
 node = next(task for task in Path(f"/proc/{pid}/task").iterdir() if (task / "comm").read_text() == "stele-node\n")
@@ -51,18 +50,7 @@ def compact():
 
 
 def evict():
-    """Only clean pages that no process has mapped can be dropped."""
-    libc, process = ctypes.CDLL(None, use_errno=True), os.pidfd_open(pid)
-    with open(page_file, "rb") as file:
-        os.fsync(file.fileno())
-        for line in Path(f"/proc/{pid}/maps").read_text().splitlines():
-            if line.endswith(page_file):
-                start, end = (int(address, 16) for address in line.split()[0].split("-"))
-                vector = (ctypes.c_size_t * 2)(start, end - start)
-                if libc.syscall(SYS_PROCESS_MADVISE, process, vector, 1, MADV_PAGEOUT, 0) < 0:
-                    sys.exit(f"process_madvise: {os.strerror(ctypes.get_errno())}")
-        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-    os.close(process)
+    subprocess.run([Path(__file__).parent / "../bench/evict", str(pid), page_file], check=True)
 
 
 def blocks_read(task):
