@@ -10,6 +10,7 @@
       <directory>${project.basedir}/../bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>.launch.sh</include>
         <include>stele</include>
@@ -20,6 +21,8 @@
     <fileSet>
       <directory>${project.basedir}/../config</directory>
       <outputDirectory>config</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>jvm.flags</include>
       </includes>
@@ -27,6 +30,8 @@
     <fileSet>
       <directory>${project.basedir}</directory>
       <outputDirectory>deploy</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>*.md</include>
         <include>stele.yaml</include>
@@ -39,6 +44,8 @@
     <fileSet>
       <directory>${project.basedir}/..</directory>
       <outputDirectory></outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>LICENSE</include>
         <include>*.md</include>
@@ -48,11 +55,14 @@
     <fileSet>
       <directory>${project.build.directory}/notices</directory>
       <outputDirectory></outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode><!-- the build leaves the client's jar readable only by its owner -->
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
     </dependencySet>
