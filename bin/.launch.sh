@@ -11,7 +11,8 @@
 #   STELE_JAVA_OPTS                set by the user: more JVM flags, after ours
 #   STELE_NO_BUILD=1               set by the user: use the existing jars, even if they are outdated
 #
-# In an unpacked tarball (deploy/) there is a folder lib/ with all jars, and nothing is ever built.
+# In an unpacked tarball (deploy/) there is a folder lib/ with all jars, and nothing is ever built. If there is also a
+# folder runtime/, that is the JVM, and the AppCDS archives came with it.
 #
 # Works through symbolic links, from any directory, on bash 4 and later.
 
@@ -25,9 +26,15 @@ stele_die() {
     exit 1
 }
 
-# JAVA_HOME first, then the PATH. The version comes from the JDK's release file: asking java itself costs 50 ms.
+stele_has_runtime() { [[ -d $stele_root/lib && -d $stele_root/runtime ]]; }
+
+# The tarball's own runtime first, then JAVA_HOME, then the PATH. The version comes from the JDK's release file: asking
+# java itself costs 50 ms.
 stele_find_java() {
-    if [[ -n ${JAVA_HOME:-} ]]; then
+    if stele_has_runtime; then
+        stele_java=$stele_root/runtime/bin/java
+        [[ -x $stele_java ]] || stele_die "cannot execute $stele_java: check its mode, and for a noexec mount"
+    elif [[ -n ${JAVA_HOME:-} ]]; then
         stele_java=$JAVA_HOME/bin/java
         [[ -x $stele_java ]] || stele_die "JAVA_HOME has no bin/java: $JAVA_HOME"
     else
@@ -111,6 +118,7 @@ stele_build() {
 stele_find_classpath() {
     local module=$1 jar found=
     if [[ -d $stele_root/lib ]]; then
+        local LC_ALL=C # an AppCDS archive is valid for one order of the jars
         printf -v stele_classpath '%s:' "$stele_root"/lib/*.jar
         stele_classpath=${stele_classpath%:}
         return
@@ -125,12 +133,19 @@ stele_find_classpath() {
 # AppCDS: the archive belongs to one build and one JVM, and is made by a training run where it is missing or old.
 # A JVM that refuses it starts without it, silently.
 stele_find_archive() {
-    local module=$1 main=$2 archive other
+    local module=$1 main=$2 archive other classpath=$stele_classpath
     stele_archive_flags=(-Xshare:auto -Xlog:disable "-Xlog:all=error:stderr" "-Xlog:cds*=off:stderr")
     archive=$stele_root/$module/target/cds/${main##*.}-$stele_java_version.jsa
     if [[ -d $stele_root/lib ]]; then
         archive=$stele_root/lib/cds/${main##*.}-$stele_java_version.jsa
-        if [[ $stele_root/lib -nt ${archive%/*} ]]; then rm -f "$archive" 2>/dev/null || true; fi
+        if stele_has_runtime; then
+            # Java 17 uses an archive only if the paths recorded in it lead to the jars on the class path. So it
+            # records paths through a file descriptor, which are the same wherever the tarball is unpacked.
+            [[ -e /proc/self/fd/19 ]] || exec 19<"$stele_root/lib"
+            classpath=${classpath//"$stele_root/lib/"//proc/self/fd/19/}
+        elif [[ $stele_root/lib -nt ${archive%/*} ]]; then
+            rm -f "$archive" 2>/dev/null || true
+        fi
     fi
     for other in "${stele_modules[@]}"; do
         if [[ $stele_root/$other/target/classpath.txt -nt $archive ]]; then rm -f "$archive" 2>/dev/null || true; fi
@@ -142,7 +157,7 @@ stele_find_archive() {
         # Remove the temporary archives of killed training runs.
         find "${archive%/*}" -name "${archive##*/}.*" -mmin +2 -delete 2>/dev/null || true
         "$stele_java" -XX:ArchiveClassesAtExit="$archive.$$" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
-            -cp "$stele_classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
+            -cp "$classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
             mv -f "$archive.$$" "$archive" || rm -f "$archive.$$"
     fi
     if [[ -f $archive ]]; then stele_archive_flags+=("-XX:SharedArchiveFile=$archive"); fi
