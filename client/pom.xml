@@ -238,36 +238,11 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}/release</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-                <configuration>
-                  <doclint>all,-missing</doclint>
-                  <legacyMode>true</legacyMode>
-                  <detectOfflineLinks>false</detectOfflineLinks>
-                  <jarOutputDirectory>${project.build.directory}/release</jarOutputDirectory>
-                </configuration>
-              </execution>
-            </executions>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <use>true</use>
+            </configuration>
           </plugin>
         </plugins>
       </build>

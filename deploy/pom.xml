@@ -12,6 +12,12 @@
   <packaging>pom</packaging>
   <description>The tarball and the Debian package: commands, jars, systemd unit, configuration</description>
 
+  <properties>
+    <!-- Only the profiles below build the packages. -->
+    <packages.phase>none</packages.phase>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>
@@ -52,7 +58,7 @@
         <executions>
           <execution>
             <id>notices</id>
-            <phase>prepare-package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>add-third-party</goal>
             </goals>
@@ -75,7 +81,7 @@
         <executions>
           <execution>
             <id>tarball</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -140,7 +146,7 @@
         <executions>
           <execution>
             <id>debian-package</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>jdeb</goal>
             </goals>
@@ -149,4 +155,44 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>quick</id>
+      <properties>
+        <packages.phase>package</packages.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties>
+        <packages.phase>package</packages.phase>
+      </properties>
+      <build>
+        <plugins>
+          <!-- This module's dependencies are the jars in the packages. -->
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputFormat>json</outputFormat>
+              <skipAttach>true</skipAttach>
+              <skipNotDeployed>false</skipNotDeployed>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -34,6 +34,7 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>*.md</include>
+        <include>Containerfile</include>
         <include>stele.yaml</include>
         <include>stele.service</include>
         <include>60-stele.conf</include>
