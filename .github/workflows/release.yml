@@ -1,0 +1,40 @@
+# Builds the release of a tag and keeps it as an artifact of the run. Publishes nothing.
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    uses: ./.github/workflows/ci.yml
+
+  build:
+    needs: check
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: >-
+          deploy/release --base docker.io/library/debian:bookworm-slim
+          --url "$URL" --repository "$URL" --developer "$DEVELOPER" --email "$EMAIL"
+        env:
+          URL: ${{ github.server_url }}/${{ github.repository }}
+          DEVELOPER: ${{ vars.RELEASE_DEVELOPER || github.repository_owner }}
+          EMAIL: ${{ vars.RELEASE_EMAIL }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: target/release
+          compression-level: 0
+          if-no-files-found: error
