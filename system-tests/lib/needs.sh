@@ -5,6 +5,19 @@
 # shellcheck disable=SC2034
 readonly skipped=77
 
+# Where ../install-tools puts the programs from conda-forge.
+tools=${TOOLS:-$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/..")/target/tools}
+[[ :$PATH: == *":$tools/bin:"* ]] || PATH+=:$tools/bin
+
+# etcd_with_v2: prints $ETCD, or else the first etcd on the PATH, that is old enough to serve the v2 API
+etcd_with_v2() {
+    local program
+    while read -r program; do
+        if [[ $("$program" --version) =~ ^etcd\ Version:\ (2\.|3\.[0-5]\.) ]]; then echo "$program" && return; fi
+    done < <(type -ap "${ETCD:-etcd}")
+    false
+}
+
 # header FILE FIELD: prints the value of each "# FIELD: value" line
 header() { sed -n "s/^# $2: *//p" "$1"; }
 
@@ -16,7 +29,7 @@ missing() {
             root) ((EUID == 0)) ;;
             namespaces) command -v ip && unshare --net --mount --map-root-user true ;;
             etcd) command -v "${ETCD:-etcd}" ;;
-            etcd-v2) "${ETCD:-etcd}" --version | grep -E '^etcd Version: (2\.|3\.[0-5]\.)' ;;
+            etcd-v2) etcd_with_v2 ;;
             *) command -v "$requirement" ;;
         esac &>/dev/null || unmet+=("$requirement")
     done
