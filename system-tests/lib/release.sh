@@ -50,5 +50,5 @@ if [[ -z $release ]]; then
     mkdir "$release"
     git -C "$home" archive "$release_commit" | tar -x -C "$release"
     (cd "$release" && MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -q -pl "$modules" -am \
-        -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package)
+        -Dcompiler.analysis=-Xlint:none -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package)
 fi
