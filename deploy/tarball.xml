@@ -35,6 +35,7 @@
       <includes>
         <include>*.md</include>
         <include>Containerfile</include>
+        <include>helm/**</include>
         <include>stele.yaml</include>
         <include>stele.service</include>
         <include>60-stele.conf</include>
