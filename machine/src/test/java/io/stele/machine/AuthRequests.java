@@ -121,7 +121,8 @@ public final class AuthRequests {
                 .orElseThrow(() -> new AssertionError(text));
     }
 
-    private static DirectBuffer authChange(AuthChange change, PermissionType permission, String... parts) {
+    /** {@code parts}: name, role, password hash, key and range end. */
+    static DirectBuffer authChange(AuthChange change, PermissionType permission, String... parts) {
         UnsafeBuffer request =
                 message(AuthChangeRequestEncoder.TEMPLATE_ID, AuthChangeRequestEncoder.BLOCK_LENGTH, parts);
         with(request, AuthChangeRequestEncoder.changeEncodingOffset(), change.value());

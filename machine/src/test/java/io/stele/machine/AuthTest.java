@@ -7,19 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestEncoder;
 import io.stele.transport.codec.AuthQuestion;
-import io.stele.transport.codec.AuthReadRequestEncoder;
 import io.stele.transport.codec.AuthReplyDecoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PermissionType;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Random;
-import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,15 +23,8 @@ import org.junit.jupiter.api.Test;
 class AuthTest {
     private static final String DONE = "done";
 
+    @AutoClose("checkAndClose")
     private final MachineFixture fixture = new MachineFixture();
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    private int length;
-
-    @AfterEach
-    void checkAndClose() {
-        fixture.check();
-        fixture.close();
-    }
 
     @Test
     void shouldReachTheSameStateWithAndWithoutAWaitingClient() {
@@ -67,8 +56,7 @@ class AuthTest {
     void shouldKeepUsersOverARestart() {
         apply(AuthChange.USER_ADD, "u", "", "");
         long digest = fixture.machine().digestLow();
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertEquals(digest, fixture.machine().digestLow());
         assertEquals(ApiError.USER_EXISTS.text(), apply(AuthChange.USER_ADD, "u", "", ""));
     }
@@ -90,19 +78,21 @@ class AuthTest {
 
     @Test
     void shouldRejectOverlongNamesBeforeTheProposal() {
-        encode(AuthChange.USER_ADD, "u".repeat(70_000), "", "", "");
-        assertEquals(ApiError.REQUEST_TOO_LARGE, fixture.machine().checks().validate(buffer, 0, length));
-        encode(AuthChange.USER_ADD, "u", "", "", "");
-        assertNull(fixture.machine().checks().validate(buffer, 0, length));
+        assertEquals(ApiError.REQUEST_TOO_LARGE, validateNewUser("u".repeat(70_000)));
+        assertNull(validateNewUser("u"));
+        assertEquals(-1, removalCount(AuthChange.USER_ADD, "u"));
+        assertEquals(0, removalCount(AuthChange.USER_DELETE, "u"));
+        assertEquals(-1, removalCount(AuthChange.ROLE_DELETE, "r"), "every user with the role is rewritten");
+    }
 
-        assertEquals(-1, fixture.machine().checks().removalCount(buffer, 0, length));
-        encode(AuthChange.USER_DELETE, "u", "", "", "");
-        assertEquals(0, fixture.machine().checks().removalCount(buffer, 0, length));
-        encode(AuthChange.ROLE_DELETE, "r", "", "", "");
-        assertEquals(
-                -1,
-                fixture.machine().checks().removalCount(buffer, 0, length),
-                "every user with the role is rewritten");
+    private ApiError validateNewUser(String name) {
+        DirectBuffer request = encode(AuthChange.USER_ADD, name, "", "", "");
+        return fixture.machine().checks().validate(request, 0, request.capacity());
+    }
+
+    private long removalCount(AuthChange change, String name) {
+        DirectBuffer request = encode(change, name, "", "", "");
+        return fixture.machine().checks().removalCount(request, 0, request.capacity());
     }
 
     @Test
@@ -127,11 +117,7 @@ class AuthTest {
     }
 
     private String ask(AuthQuestion question, String name) {
-        AuthReadRequestEncoder encoder =
-                new AuthReadRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        encoder.correlationId(1).question(question).putName(bytes(name), 0, name.length());
-        fixture.encoder.reset();
-        fixture.machine().reads().read(buffer, 0, encoder.limit(), Integer.MAX_VALUE, fixture.encoder);
+        fixture.startRead(AuthRequests.read(question, name), Integer.MAX_VALUE);
         return answer(fixture);
     }
 
@@ -147,16 +133,16 @@ class AuthTest {
             String key,
             String rangeEnd,
             boolean isHeard) {
-        encode(change, name, role, key, rangeEnd);
+        DirectBuffer request = encode(change, name, role, key, rangeEnd);
         StateMachine machine = on.machine();
         on.encoder.reset();
         machine.apply(
                 machine.appliedIndex() + 1,
                 MachineFixture.TERM,
                 StateMachine.COMMAND,
-                buffer,
+                request,
                 0,
-                length,
+                request.capacity(),
                 isHeard ? on.encoder : null);
         return isHeard ? answer(on) : DONE;
     }
@@ -171,28 +157,7 @@ class AuthTest {
                 .text();
     }
 
-    private void encode(AuthChange change, String name, String role, String key, String rangeEnd) {
-        AuthChangeRequestEncoder encoder =
-                new AuthChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        encoder.correlationId(1).sessionId(0).sequence(0);
-        encoder.change(change).permission(PermissionType.READ);
-        encoder.flags().clear();
-        for (int i = 0; i < 5; i++) {
-            byte[] bytes = switch (i) {
-                case 0 -> bytes(name);
-                case 1 -> bytes(role);
-                case 2 -> bytes("$2a$04$hash");
-                case 3 -> bytes(key);
-                default -> bytes(rangeEnd);
-            };
-            buffer.putInt(encoder.limit(), bytes.length, AuthChangeRequestEncoder.BYTE_ORDER);
-            buffer.putBytes(encoder.limit() + Integer.BYTES, bytes);
-            encoder.limit(encoder.limit() + Integer.BYTES + bytes.length);
-        }
-        length = encoder.limit();
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+    private static DirectBuffer encode(AuthChange change, String name, String role, String key, String rangeEnd) {
+        return AuthRequests.authChange(change, PermissionType.READ, name, role, "$2a$04$hash", key, rangeEnd);
     }
 }

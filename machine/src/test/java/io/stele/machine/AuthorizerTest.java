@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 class AuthorizerTest {
     private static final int LEASE = 7;
 
+    @AutoClose("checkAndClose")
     private final MachineFixture fixture = new MachineFixture().withAuth();
 
     @BeforeEach
@@ -49,12 +50,6 @@ class AuthorizerTest {
                 change(AuthChange.USER_GRANT, "u", "role"),
                 AuthRequests.of(new Request.LeaseGrant(LEASE, 60)),
                 AuthRequests.of(Request.put("secret", "s", LEASE)));
-    }
-
-    @AfterEach
-    void checkAndClose() {
-        fixture.check();
-        fixture.close();
     }
 
     /** CVE-2026-33413. A new request type that is open to callers without a role has to be listed here. */
@@ -142,8 +137,7 @@ class AuthorizerTest {
         long disabled = fixture.machine().digestLow();
         fixture.admin(change(AuthChange.ENABLE, "", ""));
         assertNotEquals(disabled, fixture.machine().digestLow());
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertNull(apply(Request.put("w", "1")));
         assertEquals(ApiError.USER_NAME_EMPTY, fixture.applyAs(null, AuthRequests.of(Request.put("w", "2"))));
     }
@@ -175,8 +169,7 @@ class AuthorizerTest {
         DirectBuffer write = AuthRequests.of(new Request.Once(session, 1, new Request.DeleteRange("secret", "", true)));
         assertEquals(ApiError.AUTH_OLD_REVISION, fixture.applyAs(Principal.user("root", 1), write));
         assertNull(fixture.applyAs(user("root"), write));
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         fixture.check();
         assertEquals(ApiError.SESSION_NOT_FOUND, apply(new Request.Once(session, 1, Request.put("w", "1"))));
         assertEquals(ApiError.SESSION_NOT_FOUND, apply(new Request.CloseSession(session)));
@@ -214,8 +207,7 @@ class AuthorizerTest {
     }
 
     private static Request.Txn nested(Request.Operation operation) {
-        return new Request.Txn(
-                List.of(), List.of(new Request.Txn(List.of(), List.of(operation), List.of())), List.of());
+        return Request.txn(Request.txn(operation));
     }
 
     private Principal user(String name) {

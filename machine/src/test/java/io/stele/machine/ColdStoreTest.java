@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,16 +26,14 @@ final class ColdStoreTest {
     private static final int KEYS = 1200;
     private static final int SLICE_BYTES = 16 * 1024;
 
+    @AutoClose
     private final MachineFixture cold = new MachineFixture().withExtents();
+
+    @AutoClose
     private final MachineFixture warm = new MachineFixture().withExtents();
+
     private long nowNs;
     private long blockingReads;
-
-    @AfterEach
-    void close() {
-        cold.close();
-        warm.close();
-    }
 
     @Test
     void shouldReadNoBlockThatItsProbeHasNotFetched() {
@@ -97,8 +95,7 @@ final class ColdStoreTest {
             DirectBuffer select = IndexRequests.select("key", "kez", selector);
             evictAll();
             await(fetch -> cold.machine().reads().fetch(select, 0, select.capacity(), SLICE_BYTES, fetch));
-            cold.encoder.reset();
-            readSlices(cold.machine().reads().read(select, 0, select.capacity(), SLICE_BYTES, cold.encoder));
+            readSlices(cold.startRead(select, SLICE_BYTES));
             assertNoBlockingRead(selector);
         }
         for (Request write : List.of(Request.put(key(5), labelled(4711)), Request.delete(key(800)))) {
@@ -170,8 +167,7 @@ final class ColdStoreTest {
         try (scan) {
             while (!scan.isDone()) {
                 roundCount += await(fetch -> scan.fetch(fetch, SLICE_BYTES));
-                cold.encoder.reset();
-                scan.next(cold.encoder, SLICE_BYTES);
+                cold.next(scan, SLICE_BYTES);
             }
         }
         return roundCount;
@@ -183,8 +179,7 @@ final class ColdStoreTest {
 
     private void evictAll(boolean restarts) {
         if (restarts) {
-            cold.checkpoint();
-            cold.restart();
+            cold.checkpointAndRestart();
             cold.store().pageCache().readers(Runnable::run);
         } else {
             assertNoBlockingRead("the first slice");

@@ -50,9 +50,9 @@ class CompactorTest {
     }
 
     private static Request twiceInOneRevision() {
-        Request.Txn put = new Request.Txn(List.of(), List.of(Request.put("k", "2")), List.of());
-        Request.Txn delete = new Request.Txn(List.of(), List.of(Request.delete("k")), List.of());
-        return new Request.Txn(List.of(), List.of(put, delete), List.of());
+        Request.Txn put = Request.txn(Request.put("k", "2"));
+        Request.Txn delete = Request.txn(Request.delete("k"));
+        return Request.txn(put, delete);
     }
 
     private static List<String> changesFrom(MachineFixture fixture, long revision) {

@@ -40,17 +40,14 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The replicated feature level, and what the machine does with entries and states that are newer than it. */
 class FeatureLevelTest {
-    private final MachineFixture fixture = new MachineFixture();
 
-    @AfterEach
-    void close() {
-        fixture.close();
-    }
+    @AutoClose
+    private final MachineFixture fixture = new MachineFixture();
 
     @Test
     void shouldHaveARowForEveryRequestOfTheSchema() {
@@ -78,8 +75,7 @@ class FeatureLevelTest {
         fixture.applyAs(null, level(1));
         assertNotEquals(0, fixture.machine().digestLow());
         MachineRestore.begin(fixture.store(), List.of(new MemberRecord(1, "a", List.of(), List.of())), 0, false);
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertEquals(2, fixture.machine().featureLevel());
         fixture.check();
     }
@@ -94,8 +90,7 @@ class FeatureLevelTest {
 
     @Test
     void shouldStopAtAnUnknownEntryAndChangeNothing() {
-        UnsafeBuffer txn = new UnsafeBuffer(AuthRequests.of(
-                new Request.Txn(List.of(), List.of(Request.put("a", "1"), new Request.None()), List.of())));
+        UnsafeBuffer txn = new UnsafeBuffer(AuthRequests.of(Request.txn(Request.put("a", "1"), new Request.None())));
         int lastPart = txn.capacity() - MessageHeaderDecoder.ENCODED_LENGTH - NoOperationDecoder.BLOCK_LENGTH;
         txn.putByte(lastPart + MessageHeaderDecoder.templateIdEncodingOffset(), (byte) 99);
         StateMachine machine = fixture.machine();
@@ -174,7 +169,7 @@ class FeatureLevelTest {
     @Test
     void shouldActAsAnOlderReleaseWhenLimited() {
         MachineLimits old = new MachineLimits().withFeatureLevelMax(1);
-        try (MachineFixture member = new MachineFixture(old, HeapKeyIndex::new)) {
+        try (MachineFixture member = new MachineFixture(old)) {
             assertThrows(UnsupportedVersionException.class, () -> member.applyAs(null, level(2)));
             assertThrows(UnsupportedVersionException.class, () -> member.admin(AuthRequests.of(Request.put("a", "1"))));
         }

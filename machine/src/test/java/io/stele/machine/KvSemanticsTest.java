@@ -1,5 +1,6 @@
 package io.stele.machine;
 
+import static io.stele.machine.MachineFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,7 +13,7 @@ import io.stele.machine.record.TreeIds;
 import io.stele.machine.request.Route;
 import io.stele.transport.ApiError;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** etcd's key-value semantics for single requests, a test for each row of the feature table (KV-01 to 21, 36, 39). */
@@ -26,13 +27,8 @@ class KvSemanticsTest {
     private static final int BY_MOD = 3;
     private static final int BY_VALUE = 4;
 
+    @AutoClose("checkAndClose")
     private final MachineFixture fixture = new MachineFixture();
-
-    @AfterEach
-    void checkAndClose() {
-        fixture.check();
-        fixture.close();
-    }
 
     @Test
     void kv01ShouldRefuseAnEmptyKey() {
@@ -296,8 +292,7 @@ class KvSemanticsTest {
         }
         fixture.ask(new Request.Compact(250));
         fixture.machine().sweep().doBackgroundWork(100);
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertEquals(250, fixture.machine().compactRevision());
         assertFalse(fixture.machine().isPhysicallyCompacted(250));
         fixture.settle();
@@ -361,11 +356,5 @@ class KvSemanticsTest {
 
     private static Request.Range keysOnly(String key, String end, int target) {
         return new Request.Range(key, end, 0, 0, 0, 0, 0, 0, NONE, target, true, false, false);
-    }
-
-    private static void assertRefused(ApiError error, Reply reply) {
-        Reply.Refusal refusal = (Reply.Refusal) reply;
-        assertEquals(error.text(), refusal.text());
-        assertEquals(error.code().value(), refusal.code());
     }
 }

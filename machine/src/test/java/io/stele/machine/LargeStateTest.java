@@ -4,18 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Operations on more keys than a page, a batch or a slice holds. */
 final class LargeStateTest {
-    private final MachineFixture fixture = new MachineFixture();
 
-    @AfterEach
-    void checkAndClose() {
-        fixture.check();
-        fixture.close();
-    }
+    @AutoClose("checkAndClose")
+    private final MachineFixture fixture = new MachineFixture();
 
     @Test
     void shouldRevokeALeaseWithManyKeysAndLeaveItsNeighbours() {

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.lease.LeaseObserver;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineLimits;
+import io.stele.machine.request.RequestType;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
@@ -20,37 +20,30 @@ import io.stele.transport.codec.LeaseItemDecoder;
 import io.stele.transport.codec.LeaseLeasesReplyDecoder;
 import io.stele.transport.codec.LeaseLeasesRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class LeaseScanTest {
     private static final int STEPS = 10;
 
+    @AutoClose
     private final MachineFixture fixture =
-            new MachineFixture(new MachineLimits().scanRowsPerSlice(STEPS).sortedRowsMax(50), HeapKeyIndex::new);
-    private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
+            new MachineFixture(new MachineLimits().scanRowsPerSlice(STEPS).sortedRowsMax(50));
+
     private final List<Long> listed = new ArrayList<>();
     private long announcedCount;
-
-    @AfterEach
-    void close() {
-        fixture.close();
-    }
 
     private void grant(long leaseId, long ttl) {
         fixture.ask(new Request.LeaseGrant(leaseId, ttl));
     }
 
     private SlicedRead begin(int sliceBytes) {
-        LeaseLeasesRequestEncoder encoder =
-                new LeaseLeasesRequestEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder());
-        encoder.correlationId(7);
-        fixture.encoder.reset();
-        return fixture.machine().reads().read(request, 0, encoder.limit(), sliceBytes, fixture.encoder);
+        UnsafeBuffer request = AuthRequests.blank(RequestType.LEASE_LEASES);
+        return fixture.startRead(
+                AuthRequests.with(request, LeaseLeasesRequestEncoder.correlationIdEncodingOffset(), 7), sliceBytes);
     }
 
     /** Collects the slice's leases. Returns whether more follow; true for an empty slice. */
@@ -98,8 +91,7 @@ class LeaseScanTest {
             take();
             grant(1000, 5); // before or after the scan's position: the list stays complete
             for (boolean more = true; more; slices++) {
-                fixture.encoder.reset();
-                more = scan.next(fixture.encoder, 100);
+                more = fixture.next(scan, 100);
                 assertEquals(more, take(), "the last slice is marked as the last");
             }
             assertTrue(scan.isDone());
@@ -128,8 +120,7 @@ class LeaseScanTest {
             isGone[0] = true;
             fixture.machine().leases().observer(LeaseObserver.NONE);
             while (!scan.isDone()) {
-                fixture.encoder.reset();
-                scan.next(fixture.encoder, Integer.MAX_VALUE);
+                fixture.next(scan, Integer.MAX_VALUE);
                 take();
             }
         }
@@ -143,14 +134,12 @@ class LeaseScanTest {
         }
         try (SlicedRead first = begin(1)) {
             while (listed.isEmpty()) {
-                fixture.encoder.reset();
-                first.next(fixture.encoder, 1);
+                fixture.next(first, 1);
                 take();
             }
             SlicedRead second = begin(1);
             while (second != null && !second.isDone()) {
-                fixture.encoder.reset();
-                second.next(fixture.encoder, 1);
+                fixture.next(second, 1);
             }
             ErrorReplyDecoder error =
                     new ErrorReplyDecoder().wrapAndApplyHeader(fixture.encoder.buffer(), 0, new MessageHeaderDecoder());
@@ -160,8 +149,7 @@ class LeaseScanTest {
         try (SlicedRead third = begin(1)) {
             listed.clear();
             while (!third.isDone()) {
-                fixture.encoder.reset();
-                third.next(fixture.encoder, Integer.MAX_VALUE);
+                fixture.next(third, Integer.MAX_VALUE);
                 take();
             }
         }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.LeaseRecord;
@@ -13,18 +12,14 @@ import io.stele.machine.record.RevisionView;
 import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Granting, attaching and revoking leases in the state machine, which has no clock. */
 class LeaseTest {
-    private final MachineFixture fixture = new MachineFixture();
 
-    @AfterEach
-    void checkAndClose() {
-        fixture.check();
-        fixture.close();
-    }
+    @AutoClose("checkAndClose")
+    private final MachineFixture fixture = new MachineFixture();
 
     @Test
     void shouldChooseAPositiveUnusedLeaseId() {
@@ -47,7 +42,7 @@ class LeaseTest {
     /** A leader keeps all leases in memory, so without a limit no member might be able to lead. */
     @Test
     void shouldLimitTheNumberOfLeases() {
-        try (MachineFixture small = new MachineFixture(new MachineLimits().leasesMax(2), HeapKeyIndex::new)) {
+        try (MachineFixture small = new MachineFixture(new MachineLimits().leasesMax(2))) {
             small.ask(new Request.LeaseGrant(5, 60));
             small.ask(new Request.LeaseGrant(6, 60));
             Reply.Refusal refused = (Reply.Refusal) small.ask(new Request.LeaseGrant(7, 60));
@@ -133,8 +128,7 @@ class LeaseTest {
         fixture.ask(new Request.LeaseGrant(5, 600));
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM, 5, 1, 200));
         fixture.check();
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertTrue(fixture.machine().leases().find(5, seen));
         assertEquals("600 200 1 2", text(seen));
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM, 5, 1, 0));
@@ -154,8 +148,7 @@ class LeaseTest {
     void shouldKeepLeasesOverARestart() {
         fixture.ask(new Request.LeaseGrant(5, 60));
         fixture.ask(Request.put("a", "1", 5));
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertEquals(60, fixture.machine().leases().ttl(5));
         fixture.ask(new Request.LeaseRevoke(5));
         assertNull(fixture.get("a"));

@@ -1,17 +1,13 @@
 package io.stele.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.stele.machine.auth.Principal;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.model.Request;
-import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.RevisionView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,17 +32,14 @@ final class LongValueTest implements ChangeListener {
                     List.of(),
                     List.of(Request.put("first", values.get("first")), Request.put("second", values.get("second"))),
                     List.of(Request.get("first"))));
-            RequestCodec codec = new RequestCodec();
-            int requestLength = codec.encode(Request.put("signed", values.get("signed")), 1);
-            assertNull(member.applyAs(Principal.INTERNAL, new UnsafeBuffer(codec.buffer(), 0, requestLength)));
+            member.admin(AuthRequests.of(Request.put("signed", values.get("signed"))));
             assertEquals(values, heard);
 
             heard.clear();
             member.apply(new Request.Put("alone", "", 0, false, true, false));
             assertEquals(Map.of("alone", values.get("alone")), heard);
 
-            member.checkpoint();
-            member.restart();
+            member.checkpointAndRestart();
             values.forEach((key, value) -> assertEquals(value, member.get(key).value(), key));
             member.check();
         }

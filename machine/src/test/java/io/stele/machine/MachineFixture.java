@@ -50,12 +50,17 @@ public final class MachineFixture implements AutoCloseable {
     private long correlationId;
 
     public MachineFixture() {
-        this(new MachineLimits(), HeapKeyIndex::new);
+        this(new MachineLimits());
+    }
+
+    public MachineFixture(MachineLimits limits) {
+        this(limits, HeapKeyIndex::new);
     }
 
     public MachineFixture(MachineLimits limits, Supplier<KeyIndex> indexes) {
         this.limits = limits;
         this.indexes = indexes;
+
         encoder.raftTerm(TERM);
         open();
     }
@@ -154,6 +159,18 @@ public final class MachineFixture implements AutoCloseable {
                 .read(requests.buffer(), 0, requests.encode(request, ++correlationId), sliceBytes, encoder);
     }
 
+    /** Like {@link #startRead(Request, int)}, for an encoded request. */
+    public SlicedRead startRead(DirectBuffer request, int sliceBytes) {
+        encoder.reset();
+        return machine.reads().read(request, 0, request.capacity(), sliceBytes, encoder);
+    }
+
+    /** Reads the next slice into {@link #encoder}; returns whether more follow. */
+    public boolean next(SlicedRead scan, int sliceBytes) {
+        encoder.reset();
+        return scan.next(encoder, sliceBytes);
+    }
+
     /** Probes a request, as an entry or as a read. */
     boolean fetch(Request request, Fetch fetch) {
         int length = requests.encode(request, 1);
@@ -181,8 +198,7 @@ public final class MachineFixture implements AutoCloseable {
             }
             more = scan != null && !scan.isDone();
             if (more) {
-                encoder.reset();
-                scan.next(encoder, sliceBytes);
+                next(scan, sliceBytes);
             }
         }
         if (scan != null) {
@@ -225,10 +241,22 @@ public final class MachineFixture implements AutoCloseable {
         open();
     }
 
+    /** Starts again from a checkpoint of the current state. */
+    public void checkpointAndRestart() {
+        checkpoint();
+        restart();
+    }
+
+    static void assertRefused(ApiError error, Reply reply) {
+        Reply.Refusal refusal = (Reply.Refusal) reply;
+        assertEquals(error.text(), refusal.text());
+        assertEquals(error.code().value(), refusal.code());
+    }
+
     private Reply apply(int length) {
         encoder.reset();
         machine.apply(machine.appliedIndex() + 1, TERM, StateMachine.COMMAND, requests.buffer(), 0, length, encoder);
-        return replies.decode(encoder.buffer(), 0, encoder.length());
+        return decodeReply();
     }
 
     private void open() {
@@ -243,5 +271,10 @@ public final class MachineFixture implements AutoCloseable {
         index.close();
         store.close();
         files.close();
+    }
+
+    public void checkAndClose() {
+        check();
+        close();
     }
 }

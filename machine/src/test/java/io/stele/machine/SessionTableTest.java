@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
@@ -19,20 +18,15 @@ import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A repeated write of a session gets the stored reply and is not applied again. */
 class SessionTableTest {
     private static final int SLOTS = SessionDescriptor.SLOT_COUNT;
 
+    @AutoClose("checkAndClose")
     private final MachineFixture fixture = new MachineFixture();
-
-    @AfterEach
-    void close() {
-        fixture.check();
-        fixture.close();
-    }
 
     @Test
     void shouldApplyARepeatedPutOnce() {
@@ -54,10 +48,7 @@ class SessionTableTest {
         fixture.ask(new Request.LeaseGrant(77, 60));
         List<Request> writes = List.of(
                 new Request.Put("a", "1", 0, true, false, false),
-                new Request.Txn(
-                        List.of(),
-                        List.of(Request.put("b", "1"), Request.get("a"), new Request.DeleteRange("a", "", true)),
-                        List.of()),
+                Request.txn(Request.put("b", "1"), Request.get("a"), new Request.DeleteRange("a", "", true)),
                 new Request.DeleteRange("b", "", true),
                 new Request.DeleteRange("nothing", "", false),
                 new Request.LeaseGrant(0, 60),
@@ -84,16 +75,15 @@ class SessionTableTest {
     @Test
     void shouldStoreTheSameReplyRegardlessOfOtherReads() {
         MachineLimits limits = new MachineLimits().sortedRowsMax(10);
-        try (MachineFixture idle = new MachineFixture(limits, HeapKeyIndex::new);
-                MachineFixture busy = new MachineFixture(limits, HeapKeyIndex::new)) {
+        try (MachineFixture idle = new MachineFixture(limits);
+                MachineFixture busy = new MachineFixture(limits)) {
             for (MachineFixture member : List.of(idle, busy)) {
                 for (int i = 0; i < 8; i++) {
                     member.ask(Request.put("k" + i, "v".repeat(1000)));
                 }
             }
             Request.Range newestFirst = Request.sorted("k", "l", 0, 2, 3);
-            Request write =
-                    new Request.Txn(List.of(), List.of(Request.put("other", "1"), newestFirst, newestFirst), List.of());
+            Request write = Request.txn(Request.put("other", "1"), newestFirst, newestFirst);
             try (SlicedRead slow = busy.startRead(newestFirst, 1)) {
                 assertFalse(slow.isDone());
                 for (MachineFixture member : List.of(idle, busy)) {
@@ -168,8 +158,7 @@ class SessionTableTest {
         Reply first = fixture.ask(put);
         Request delete = new Request.Once(session, 2, Request.delete("a"));
         Reply second = fixture.ask(delete);
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertEquals(first, fixture.ask(put));
         assertEquals(second, fixture.ask(delete));
         assertNull(fixture.get("a"));
@@ -192,7 +181,7 @@ class SessionTableTest {
     @Test
     void shouldEvictTheLeastRecentlyUsedSessions() {
         MachineLimits limits = new MachineLimits().sessionsMax(40);
-        try (MachineFixture small = new MachineFixture(limits, HeapKeyIndex::new)) {
+        try (MachineFixture small = new MachineFixture(limits)) {
             List<Long> ids = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
                 ids.add(((Reply.OpenSession) small.ask(new Request.OpenSession(5))).id());
@@ -213,8 +202,8 @@ class SessionTableTest {
     /** Only one machine has a waiting client. Writes arrive once, twice or late, and both machines restart at times. */
     @Test
     void shouldKeepMembersEqualUnderAnyRepetition() {
-        try (MachineFixture heard = new MachineFixture(new MachineLimits().sessionsMax(30), HeapKeyIndex::new);
-                MachineFixture unheard = new MachineFixture(new MachineLimits().sessionsMax(30), HeapKeyIndex::new)) {
+        try (MachineFixture heard = new MachineFixture(new MachineLimits().sessionsMax(30));
+                MachineFixture unheard = new MachineFixture(new MachineLimits().sessionsMax(30))) {
             Random random = new Random(3);
             List<Long> ids = new ArrayList<>();
             List<Request> sent = new ArrayList<>();
@@ -237,8 +226,7 @@ class SessionTableTest {
                     ids.add(opened.id());
                 }
                 if (random.nextInt(500) == 0) {
-                    heard.checkpoint();
-                    heard.restart();
+                    heard.checkpointAndRestart();
                     heard.check();
                     unheard.check();
                 }
@@ -253,7 +241,7 @@ class SessionTableTest {
         String key = "k" + random.nextInt(20);
         return switch (random.nextInt(4)) {
             case 0 -> new Request.DeleteRange(key, "", random.nextBoolean());
-            case 1 -> new Request.Txn(List.of(), List.of(Request.put(key, "t"), Request.get("k1")), List.of());
+            case 1 -> Request.txn(Request.put(key, "t"), Request.get("k1"));
             default -> new Request.Put(key, "v".repeat(random.nextInt(3000)), 0, random.nextBoolean(), false, false);
         };
     }

@@ -1,11 +1,11 @@
 package io.stele.machine;
 
+import static io.stele.machine.MachineFixture.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineLimits;
@@ -15,7 +15,7 @@ import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** etcd's transactions, one test for each row of the feature table (KV-22 to KV-34). */
@@ -30,13 +30,8 @@ class TxnSemanticsTest {
     private static final int LESS = 2;
     private static final int NOT_EQUAL = 3;
 
+    @AutoClose("checkAndClose")
     private final MachineFixture fixture = new MachineFixture();
-
-    @AfterEach
-    void checkAndClose() {
-        fixture.check();
-        fixture.close();
-    }
 
     @Test
     void shouldYieldWhileScanningManyKeys() {
@@ -58,9 +53,9 @@ class TxnSemanticsTest {
         for (Request.Range range : ranges) {
             Reply alone = fixture.ask(range);
             yields[0] = 0;
-            Reply.Txn read = (Reply.Txn) fixture.ask(txn(List.of(), List.of(range)));
+            Reply.Txn read = (Reply.Txn) ask(range);
             assertEquals(0, yields[0], "a read must not yield");
-            Reply.Txn written = (Reply.Txn) fixture.ask(txn(List.of(), List.of(range, Request.put("a", ""))));
+            Reply.Txn written = (Reply.Txn) ask(range, Request.put("a", ""));
             assertTrue(yields[0] >= keys / 512, yields[0] + " yields for " + range);
             assertEquals(List.of(alone), read.replies());
             assertEquals(pairs(alone), pairs(written.replies().get(0)));
@@ -150,15 +145,12 @@ class TxnSemanticsTest {
 
     @Test
     void kv26ShouldCheckBothBranchesAndRefuseAnOperationThatNamesNone() {
-        assertRefused(ApiError.KEY_NOT_FOUND, fixture.ask(txn(List.of(), List.of(new Request.None()))));
+        assertRefused(ApiError.KEY_NOT_FOUND, ask(new Request.None()));
         assertRefused(
                 ApiError.KEY_NOT_PROVIDED,
                 fixture.ask(new Request.Txn(List.of(), List.of(Request.put("a", "1")), List.of(Request.put("", "1")))));
-        assertRefused(
-                ApiError.VALUE_PROVIDED,
-                fixture.ask(txn(List.of(), List.of(new Request.Put("a", "1", 0, false, true, false)))));
-        assertRefused(
-                ApiError.INVALID_SORT_OPTION, fixture.ask(txn(List.of(), List.of(Request.sorted("a", "b", 0, 9, 0)))));
+        assertRefused(ApiError.VALUE_PROVIDED, ask(new Request.Put("a", "1", 0, false, true, false)));
+        assertRefused(ApiError.INVALID_SORT_OPTION, ask(Request.sorted("a", "b", 0, 9, 0)));
         assertEquals(1, fixture.machine().revision());
     }
 
@@ -182,15 +174,13 @@ class TxnSemanticsTest {
     @Test
     void kv27ShouldLookForKeysChangedTwiceAfterAllOtherChecks() {
         assertRefused(
-                ApiError.KEY_NOT_PROVIDED,
-                fixture.ask(
-                        txn(List.of(), List.of(Request.put("a", "1"), Request.put("a", "2"), Request.put("", "3")))));
+                ApiError.KEY_NOT_PROVIDED, ask(Request.put("a", "1"), Request.put("a", "2"), Request.put("", "3")));
     }
 
     @Test
     void kv28ShouldScanInnerTransactionsInOrder() {
-        Request.Txn deletes = txn(List.of(), List.of(Request.delete("k")));
-        Request.Txn puts = txn(List.of(), List.of(Request.put("k", "1")));
+        Request.Txn deletes = Request.txn(Request.delete("k"));
+        Request.Txn puts = Request.txn(Request.put("k", "1"));
         assertDuplicate(deletes, puts);
         assertAccepted(puts, deletes);
         assertNull(fixture.get("k"));
@@ -209,23 +199,21 @@ class TxnSemanticsTest {
                 List.of(compare("a", MOD, EQUAL, 0)),
                 List.of(Request.put("b", "a was missing")),
                 List.of(Request.put("b", "a was there")));
-        Reply.Txn reply = (Reply.Txn) fixture.ask(txn(List.of(), List.of(Request.put("a", "1"), inner)));
+        Reply.Txn reply = (Reply.Txn) ask(Request.put("a", "1"), inner);
         assertTrue(((Reply.Txn) reply.replies().get(1)).succeeded());
         assertEquals("a was missing", fixture.get("b").value());
     }
 
     @Test
     void kv30ShouldReadItsOwnWrites() {
-        Reply.Txn reply = (Reply.Txn) fixture.ask(txn(
-                List.of(),
-                List.of(
-                        Request.get("a"),
-                        Request.put("a", "1"),
-                        Request.get("a"),
-                        Request.put("b", "2"),
-                        Request.range("a", "z"),
-                        Request.delete("x"),
-                        Request.rangeAt("a", "z", 1))));
+        Reply.Txn reply = (Reply.Txn) ask(
+                Request.get("a"),
+                Request.put("a", "1"),
+                Request.get("a"),
+                Request.put("b", "2"),
+                Request.range("a", "z"),
+                Request.delete("x"),
+                Request.rangeAt("a", "z", 1));
         Reply.Pair a = new Reply.Pair("a", "1", 2, 2, 1, 0);
         Reply.Pair b = new Reply.Pair("b", "2", 2, 2, 1, 0);
         assertEquals(
@@ -276,13 +264,13 @@ class TxnSemanticsTest {
     @Test
     void kv33ShouldTellReadOnlyTransactionsFromOthers() {
         Request.Range local = new Request.Range("a", "", 0, 0, 0, 0, 0, 0, 0, 0, false, false, true);
-        assertEquals(Route.READ_INDEX, fixture.path(txn(List.of(), List.of(Request.get("a")))));
-        assertEquals(Route.READ_INDEX, fixture.path(txn(List.of(), List.of(local, Request.get("a")))));
-        assertEquals(Route.LOCAL, fixture.path(txn(List.of(), List.of(local))));
+        assertEquals(Route.READ_INDEX, fixture.path(Request.txn(Request.get("a"))));
+        assertEquals(Route.READ_INDEX, fixture.path(Request.txn(local, Request.get("a"))));
+        assertEquals(Route.LOCAL, fixture.path(Request.txn(local)));
         assertEquals(Route.LOCAL, fixture.path(txn(List.of(compare("a", MOD, EQUAL, 0)), List.of())));
         assertEquals(
                 Route.PROPOSE, fixture.path(new Request.Txn(List.of(), List.of(local), List.of(Request.put("a", "")))));
-        assertEquals(Route.PROPOSE, fixture.path(txn(List.of(), List.of(txn(List.of(), List.of(local))))));
+        assertEquals(Route.PROPOSE, fixture.path(Request.txn(Request.txn(local))));
     }
 
     @Test
@@ -290,9 +278,7 @@ class TxnSemanticsTest {
         Reply.Txn reply = (Reply.Txn) fixture.ask(new Request.Txn(
                 List.of(compare("a", MOD, GREATER, 0)),
                 List.of(Request.get("x")),
-                List.of(
-                        txn(List.of(), List.of(Request.put("a", "1"), txn(List.of(), List.of()))),
-                        Request.delete("b"))));
+                List.of(Request.txn(Request.put("a", "1"), Request.txn()), Request.delete("b"))));
         assertEquals(
                 new Reply.Txn(
                         2,
@@ -306,9 +292,9 @@ class TxnSemanticsTest {
 
     @Test
     void shouldRefuseNestingBeyondItsDepth() {
-        Request.Txn nested = txn(List.of(), List.of(Request.put("a", "1")));
+        Request.Txn nested = Request.txn(Request.put("a", "1"));
         for (int depth = 1; depth < MachineLimits.TXN_DEPTH_MAX; depth++) {
-            nested = txn(List.of(), List.of(nested));
+            nested = Request.txn(nested);
         }
         assertTrue(fixture.ask(nested) instanceof Reply.Txn);
     }
@@ -316,15 +302,10 @@ class TxnSemanticsTest {
     @Test
     void shouldReplaceAReplyThatGrowsTooLong() {
         MachineLimits limits = new MachineLimits().replyLengthMax(10_000);
-        try (MachineFixture small = new MachineFixture(limits, HeapKeyIndex::new)) {
+        try (MachineFixture small = new MachineFixture(limits)) {
             small.ask(Request.put("a", "v".repeat(6000)));
-            Reply reply = small.ask(txn(
-                    List.of(),
-                    List.of(
-                            Request.put("b", "1"),
-                            Request.get("a"),
-                            txn(List.of(), List.of()),
-                            Request.range("a", "c"))));
+            Reply reply = small.ask(
+                    Request.txn(Request.put("b", "1"), Request.get("a"), Request.txn(), Request.range("a", "c")));
             assertEquals(8, ((Reply.Refusal) reply).code());
             assertEquals("1", small.get("b").value(), "the changes stay applied");
             small.check();
@@ -332,7 +313,7 @@ class TxnSemanticsTest {
     }
 
     private Reply ask(Request.Operation... operations) {
-        return fixture.ask(txn(List.of(), List.of(operations)));
+        return fixture.ask(Request.txn(operations));
     }
 
     private boolean holds(Request.Compare... compares) {
@@ -357,11 +338,5 @@ class TxnSemanticsTest {
 
     private static Request.Compare value(String key, int result, String value) {
         return new Request.Compare(key, "", VALUE, result, 0, value);
-    }
-
-    private static void assertRefused(ApiError error, Reply reply) {
-        Reply.Refusal refusal = (Reply.Refusal) reply;
-        assertEquals(error.text(), refusal.text());
-        assertEquals(error.code().value(), refusal.code());
     }
 }

@@ -3,7 +3,6 @@ package io.stele.machine.index;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.MachineFixture;
@@ -58,7 +57,7 @@ class IndexPropertyTest {
         workload = new LabelWorkload(random);
         log.clear();
         MachineLimits limits = new MachineLimits().selectStepsPerSlice(1 << (seed % 8));
-        try (MachineFixture first = new MachineFixture(limits, HeapKeyIndex::new);
+        try (MachineFixture first = new MachineFixture(limits);
                 MachineFixture second = new MachineFixture()) {
             member = first;
             replica = second;

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.MachineFixture;
@@ -36,22 +35,17 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class IndexTest {
     private static final int ROWS_PER_SLICE = 50;
 
-    private final MachineFixture fixture =
-            new MachineFixture(new MachineLimits().selectStepsPerSlice(ROWS_PER_SLICE), HeapKeyIndex::new);
+    @AutoClose
+    private final MachineFixture fixture = new MachineFixture(new MachineLimits().selectStepsPerSlice(ROWS_PER_SLICE));
 
     IndexTest() {
         apply(AuthRequests.level(FeatureLevel.INDEXES));
-    }
-
-    @AfterEach
-    void close() {
-        fixture.close();
     }
 
     @Test
@@ -63,8 +57,7 @@ class IndexTest {
         assertNull(apply(IndexRequests.create("pods", "p/")));
         assertNull(apply(IndexRequests.create("empty", "q/")));
         apply(build(8));
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         assertEquals(List.of("empty READY 0/0 0", "pods BUILDING 4/11 0"), list());
         assertEquals(10, count("app=web"));
         apply(build(100));
@@ -217,8 +210,7 @@ class IndexTest {
         put("p/a", "app", "db");
         put("p/a", "app", "web");
         MachineRestore.begin(fixture.store(), List.of(new MemberRecord(1, "a", List.of(), List.of())), 1000, true);
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
         fixture.settle();
         put("p/b", "app", "web");
         assertEquals(2, count("app=web"));
@@ -301,9 +293,7 @@ class IndexTest {
     }
 
     private List<String> list() {
-        DirectBuffer request = IndexRequests.list();
-        fixture.encoder.reset();
-        fixture.machine().reads().read(request, 0, request.capacity(), 1, fixture.encoder);
+        fixture.startRead(IndexRequests.list(), 1);
         return IndexRequests.describe(fixture.encoder.buffer());
     }
 }

@@ -61,13 +61,7 @@ public final class LabelWorkload {
                 random.nextBoolean() ? new Request.LeaseRevoke(LEASE) : new Request.Put(key, "", 0, false, true, false);
             case 8, 9 -> Request.put(key, value(), LEASE);
             case 10, 11, 12 ->
-                new Request.Txn(
-                        List.of(),
-                        List.of(
-                                Request.put(key, value()),
-                                Request.delete(key(prefix)),
-                                Request.put(key(prefix), value())),
-                        List.of());
+                Request.txn(Request.put(key, value()), Request.delete(key(prefix)), Request.put(key(prefix), value()));
             // An unbounded deletion passes the check for duplicate keys, so one revision changes this key twice.
             case 13 -> new Request.Txn(List.of(), twice("\u00ff9"), List.of());
             default -> Request.put(key, value());

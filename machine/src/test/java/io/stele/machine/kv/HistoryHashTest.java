@@ -101,17 +101,13 @@ class HistoryHashTest {
             Request.DeleteRange deletion = Request.deleteRange(key, random.nextBoolean() ? "" : "k9");
             Request request = switch (random.nextInt(6)) {
                 case 0 -> deletion;
-                case 1 -> txn(txn(put), txn(deletion)); // twice in one revision
+                case 1 -> Request.txn(Request.txn(put), Request.txn(deletion)); // twice in one revision
                 default -> put;
             };
             for (MachineFixture fixture : fixtures) {
                 fixture.ask(request);
             }
         }
-    }
-
-    private static Request.Txn txn(Request.Operation... operations) {
-        return new Request.Txn(List.of(), List.of(operations), List.of());
     }
 
     private static void compact(long revision, MachineFixture... fixtures) {

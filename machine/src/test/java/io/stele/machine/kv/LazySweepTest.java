@@ -9,22 +9,20 @@ import io.stele.machine.model.Request;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.file.DiskWrites;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A member that leaves compacted versions in their leaves answers like one that removes them at once. */
 final class LazySweepTest {
     private static final int KEYS = 3000;
 
+    @AutoClose
     private final MachineFixture lazy = new MachineFixture().withExtents();
-    private final MachineFixture eager = new MachineFixture();
-    private final Random random = new Random(1);
 
-    @AfterEach
-    void close() {
-        lazy.close();
-        eager.close();
-    }
+    @AutoClose
+    private final MachineFixture eager = new MachineFixture();
+
+    private final Random random = new Random(1);
 
     @Test
     void shouldWriteLessAndKeepLessThanHalfOfALeafCompacted() {
@@ -53,8 +51,7 @@ final class LazySweepTest {
         lazy.ask(new Request.Compact(revision, true));
         lazy.machine().sweep().doBackgroundWork(20);
         assertFalse(lazy.machine().isPhysicallyCompacted(revision));
-        lazy.checkpoint();
-        lazy.restart();
+        lazy.checkpointAndRestart();
         lazy.settle();
         assertTrue(lazy.machine().isPhysicallyCompacted(revision));
         assertNothingIsLeft();

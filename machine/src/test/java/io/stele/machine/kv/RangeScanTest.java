@@ -5,28 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.TreeIds;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Long ranges, read in slices while the state changes under them. */
 class RangeScanTest {
     private static final int KEYS = 2000;
 
+    @AutoClose("checkAndClose")
     private final MachineFixture fixture = new MachineFixture(
-            new MachineLimits().scanRowsPerSlice(50).sortedRowsMax(1500).countedChangesMax(10), HeapKeyIndex::new);
-
-    @AfterEach
-    void checkAndClose() {
-        fixture.check();
-        fixture.close();
-    }
+            new MachineLimits().scanRowsPerSlice(50).sortedRowsMax(1500).countedChangesMax(10));
 
     @Test
     void shouldDeliverTheSameListDespiteChangesBetweenSlices() {
@@ -40,8 +34,7 @@ class RangeScanTest {
             scanned.take();
             while (scan != null && !scan.isDone()) {
                 disturb(random);
-                fixture.encoder.reset();
-                scan.next(fixture.encoder, 400);
+                fixture.next(scan, 400);
                 scanned.take();
             }
             if (scan != null) {
@@ -65,8 +58,7 @@ class RangeScanTest {
         fixture.settle();
         assertFalse(fixture.machine().isPhysicallyCompacted(compacted));
         while (!scan.isDone()) {
-            fixture.encoder.reset();
-            scan.next(fixture.encoder, 1000);
+            fixture.next(scan, 1000);
             scanned.take();
         }
         scanned.finish();
@@ -83,8 +75,7 @@ class RangeScanTest {
         int slices = 1;
         while (!scan.isDone()) {
             assertTrue(fixture.encoder.length() < 2000, "slice of " + fixture.encoder.length());
-            fixture.encoder.reset();
-            scan.next(fixture.encoder, 1000);
+            fixture.next(scan, 1000);
             slices++;
         }
         scan.close();
@@ -129,8 +120,7 @@ class RangeScanTest {
         SlicedRead scan = fixture.startRead(Request.rangeAt("\0", "\0", revision), 1000);
         int slices = 0;
         while (scan != null && !scan.isDone()) {
-            fixture.encoder.reset();
-            scan.next(fixture.encoder, 1000);
+            fixture.next(scan, 1000);
             slices++;
         }
         scan.close();

@@ -5,16 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Request;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RemovalCountTest {
-    private final MachineFixture fixture = new MachineFixture();
 
-    @AfterEach
-    void close() {
-        fixture.close();
-    }
+    @AutoClose
+    private final MachineFixture fixture = new MachineFixture();
 
     @Test
     void shouldCountKeysInRangesAndOnLeases() {
@@ -49,11 +46,11 @@ final class RemovalCountTest {
         assertEquals(23, fixture.lookupCount(inner));
         assertEquals(34, fixture.lookupCount(new Request.Txn(List.of(all, one), List.of(inner), List.of())));
         Request.Range count = new Request.Range("k", "l", 0, 0, 0, 0, 0, 0, 0, 0, false, true, false);
-        assertEquals(1, fixture.lookupCount(new Request.Txn(List.of(), List.of(count), List.of())));
+        assertEquals(1, fixture.lookupCount(Request.txn(count)));
         long before = fixture.machine().revision();
         fixture.ask(Request.delete("k1"));
         Request.Range old = new Request.Range("k", "l", before, 3, 0, 0, 0, 0, 0, 0, false, false, false);
-        assertEquals(10, fixture.lookupCount(new Request.Txn(List.of(), List.of(old), List.of())));
+        assertEquals(10, fixture.lookupCount(Request.txn(old)));
     }
 
     @Test
@@ -61,7 +58,6 @@ final class RemovalCountTest {
         assertEquals(-1, fixture.removalCount(Request.put("a", "v")));
         assertEquals(-1, fixture.removalCount(new Request.LeaseGrant(7, 1000)));
         Request.Txn inner = new Request.Txn(List.of(), List.of(), List.of(Request.put("a", "v")));
-        assertEquals(
-                -1, fixture.removalCount(new Request.Txn(List.of(), List.of(Request.delete("a"), inner), List.of())));
+        assertEquals(-1, fixture.removalCount(Request.txn(Request.delete("a"), inner)));
     }
 }

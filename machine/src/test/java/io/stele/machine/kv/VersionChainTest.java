@@ -112,8 +112,7 @@ class VersionChainTest {
         UnsafeBuffer changed = new UnsafeBuffer(new byte[KeyDescriptor.LENGTH_MAX]);
         int length = KeyDescriptor.encode(changed, 0, record);
         keys.put(key, 0, key.capacity(), changed, 0, length, true);
-        fixture.checkpoint();
-        fixture.restart();
+        fixture.checkpointAndRestart();
     }
 
     /** Puts and deletions of one key, among those of another one. */

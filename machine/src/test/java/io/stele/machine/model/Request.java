@@ -100,6 +100,11 @@ public sealed interface Request {
         return new Range(key, end, 0, limit, 0, 0, 0, 0, order, target, false, false, false);
     }
 
+    /** A transaction without comparisons. */
+    static Txn txn(Operation... operations) {
+        return new Txn(List.of(), List.of(operations), List.of());
+    }
+
     static DeleteRange delete(String key) {
         return new DeleteRange(key, "", false);
     }
