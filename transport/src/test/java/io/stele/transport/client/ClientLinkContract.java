@@ -86,7 +86,7 @@ abstract class ClientLinkContract {
         peer.send(buffer, 0, end);
     }
 
-    long received(Peer peer) {
+    static long received(Peer peer) {
         return ReplySplitter.correlationId(new UnsafeBuffer(peer.receive()), 0);
     }
 

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import static io.stele.transport.peer.Ports.freePort;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -54,11 +55,5 @@ final class EarlySocketTest {
         ClientLinkContext context = new ClientLinkContext().address(address);
         context.listenEarly(address);
         return context;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, LOOPBACK)) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -12,6 +12,7 @@ import io.netty.util.ResourceLeakDetector;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.Requests;
 import io.stele.transport.codec.GoodbyeReason;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -117,6 +119,17 @@ class HostileClientTest {
         return new SocketPeer(link.ports()[0]);
     }
 
+    private SocketPeer greetedPeer() {
+        SocketPeer peer = peer();
+        peer.handshake();
+        return peer;
+    }
+
+    private static void assertGoodbye(GoodbyeReason reason, SocketPeer peer) {
+        assertNull(peer.receive());
+        assertEquals(reason, peer.reason());
+    }
+
     private static void until(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             Thread.onSpinWait();
@@ -124,11 +137,10 @@ class HostileClientTest {
     }
 
     private void shouldStillServe() {
-        SocketPeer peer = peer();
-        peer.handshake();
+        SocketPeer peer = greetedPeer();
         int end = Requests.put(buffer, 0, 4711, "key", new byte[100]);
         peer.send(buffer, 0, end);
-        assertEquals(4711, ReplySplitter.correlationId(new UnsafeBuffer(peer.receive()), 0));
+        assertEquals(4711, ClientLinkContract.received(peer));
         peer.cut();
     }
 
@@ -146,8 +158,7 @@ class HostileClientTest {
             -1, Integer.MIN_VALUE, Integer.MAX_VALUE, 0, 1, 7, frameLengthMax + 1, 1 << 30, -(1 << 20), 0x50545448
         };
         for (int length : lengths) {
-            SocketPeer peer = peer();
-            peer.handshake();
+            SocketPeer peer = greetedPeer();
             peer.write(withLength(length));
             assertNull(peer.receive());
             assertEquals(GoodbyeReason.BAD_LENGTH, peer.reason(), "length " + length);
@@ -166,8 +177,7 @@ class HostileClientTest {
         int overhead = Requests.put(buffer, 0, 1, "k", new byte[0]);
         int longest = context.frameLengthMax() - overhead;
         for (int extra = -1; extra <= 1; extra++) {
-            SocketPeer peer = peer();
-            peer.handshake();
+            SocketPeer peer = greetedPeer();
             int end = Requests.put(buffer, 0, 9, "k", new byte[longest + extra]);
             peer.send(buffer, 0, end);
             byte[] reply = peer.receive();
@@ -193,13 +203,11 @@ class HostileClientTest {
         }
         SocketPeer future = peer();
         future.write(new byte[] {'S', 'T', 'E', 'L', 'E', 0, 2, '\n'});
-        assertNull(future.receive());
-        assertEquals(GoodbyeReason.UNSUPPORTED_VERSION, future.reason());
+        assertGoodbye(GoodbyeReason.UNSUPPORTED_VERSION, future);
         SocketPeer impatient = peer();
         impatient.write(Arrays.copyOf(SocketPeer.hello(1), 8));
         impatient.send(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[1]));
-        assertNull(impatient.receive());
-        assertEquals(GoodbyeReason.UNKNOWN_MESSAGE, impatient.reason());
+        assertGoodbye(GoodbyeReason.UNKNOWN_MESSAGE, impatient);
     }
 
     @Test
@@ -215,7 +223,7 @@ class HostileClientTest {
             for (byte b : SocketPeer.framed(buffer, 0, end)) {
                 peer.write(new byte[] {b});
             }
-            assertEquals(round, ReplySplitter.correlationId(new UnsafeBuffer(peer.receive()), 0));
+            assertEquals(round, ClientLinkContract.received(peer));
         }
         peer.cut();
     }
@@ -224,19 +232,16 @@ class HostileClientTest {
     void shouldReadFramesCutAnywhere() {
         open();
         Random random = new Random(5);
-        SocketPeer peer = peer();
-        peer.handshake();
-        byte[] stream = new byte[0];
+        SocketPeer peer = greetedPeer();
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
         List<Long> sent = new ArrayList<>();
         for (long i = 0; i < 400; i++) {
             int end =
                     Requests.put(buffer, 0, i, "key", new byte[random.nextInt(10) == 0 ? 50_000 : random.nextInt(300)]);
-            byte[] frame = SocketPeer.framed(buffer, 0, end);
-            int length = stream.length;
-            stream = Arrays.copyOf(stream, length + frame.length);
-            System.arraycopy(frame, 0, stream, length, frame.length);
+            frames.writeBytes(SocketPeer.framed(buffer, 0, end));
             sent.add(i);
         }
+        byte[] stream = frames.toByteArray();
         int position = 0;
         while (position < stream.length) {
             int length = Math.min(stream.length - position, 1 + random.nextInt(random.nextBoolean() ? 100 : 90_000));
@@ -244,7 +249,7 @@ class HostileClientTest {
             position += length;
         }
         for (long expected : sent) {
-            assertEquals(expected, ReplySplitter.correlationId(new UnsafeBuffer(peer.receive()), 0));
+            assertEquals(expected, ClientLinkContract.received(peer));
         }
         peer.cut();
     }
@@ -292,8 +297,7 @@ class HostileClientTest {
             silent.add(peer);
         }
         for (SocketPeer peer : silent) {
-            assertNull(peer.receive());
-            assertEquals(GoodbyeReason.HANDSHAKE_TIMEOUT, peer.reason());
+            assertGoodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, peer);
         }
     }
 
@@ -301,17 +305,14 @@ class HostileClientTest {
     void shouldDisconnectClientsThatLeaveAFrameIncomplete() {
         context.frameTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50));
         open();
-        SocketPeer idle = peer();
-        idle.handshake();
-        SocketPeer half = peer();
-        half.handshake();
+        SocketPeer idle = greetedPeer();
+        SocketPeer half = greetedPeer();
         byte[] frame = SocketPeer.framed(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[100]));
         half.write(Arrays.copyOf(frame, frame.length - 1));
-        assertNull(half.receive());
-        assertEquals(GoodbyeReason.FRAME_TIMEOUT, half.reason());
+        assertGoodbye(GoodbyeReason.FRAME_TIMEOUT, half);
         // An idle connection between frames is not an error.
         idle.write(frame);
-        assertEquals(1, ReplySplitter.correlationId(new UnsafeBuffer(idle.receive()), 0));
+        assertEquals(1, ClientLinkContract.received(idle));
         idle.cut();
     }
 
@@ -339,13 +340,11 @@ class HostileClientTest {
         open();
         List<SocketPeer> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            SocketPeer peer = peer();
-            peer.handshake();
+            SocketPeer peer = greetedPeer();
             peers.add(peer);
         }
         SocketPeer fourth = peer();
-        assertNull(fourth.receive());
-        assertEquals(GoodbyeReason.TOO_MANY_CONNECTIONS, fourth.reason());
+        assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, fourth);
         peers.get(0).cut();
         until(() -> link.connectionCount() <= 2);
         shouldStillServe();
@@ -357,13 +356,11 @@ class HostileClientTest {
         List<String> told = Collections.synchronizedList(new ArrayList<>());
         context.connectionsMax(10).connectionsPerAddressMax(2).goodbyes((reason, remote, text) -> told.add(text));
         open();
-        SocketPeer first = peer();
-        first.handshake();
+        SocketPeer first = greetedPeer();
         SocketPeer silent = peer();
         until(() -> link.connectionCount() == 2);
         SocketPeer third = peer();
-        assertNull(third.receive());
-        assertEquals(GoodbyeReason.TOO_MANY_CONNECTIONS, third.reason());
+        assertGoodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, third);
         assertEquals("the limit of 2 connections for one address is reached", third.reasonText());
         assertEquals(List.of(third.reasonText()), told);
         third.cut();
@@ -380,8 +377,7 @@ class HostileClientTest {
         byte[] frame = SocketPeer.framed(buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[300_000]));
         List<SocketPeer> peers = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            SocketPeer peer = peer();
-            peer.handshake();
+            SocketPeer peer = greetedPeer();
             peer.write(Arrays.copyOf(frame, frame.length - 1));
             peers.add(peer);
         }
@@ -405,7 +401,7 @@ class HostileClientTest {
 
     @Test
     void shouldShareThePortWithOtherProtocols() {
-        List<String> adopted = new ArrayList<>();
+        List<String> adopted = new CopyOnWriteArrayList<>();
         context.protocol(new PortProtocol() {
             @Override
             public Match sniff(DirectBuffer bytes, int length) {
@@ -420,9 +416,7 @@ class HostileClientTest {
 
             @Override
             public void adopt(Channel channel, ByteBuf received) {
-                synchronized (adopted) {
-                    adopted.add(received.toString(java.nio.charset.StandardCharsets.US_ASCII));
-                }
+                adopted.add(received.toString(java.nio.charset.StandardCharsets.US_ASCII));
                 received.release();
                 var unused = channel.close();
             }
@@ -435,9 +429,7 @@ class HostileClientTest {
         assertNull(web.receive());
         assertNull(web.reason());
         until(() -> link.connectionCount() == 0);
-        synchronized (adopted) {
-            assertEquals(List.of("GET "), adopted);
-        }
+        assertEquals(List.of("GET "), adopted);
         shouldStillServe();
     }
 }

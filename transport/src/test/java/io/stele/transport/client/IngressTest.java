@@ -8,18 +8,15 @@ import io.stele.transport.Requests;
 import java.util.List;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class IngressTest {
+    @AutoClose("free")
     private final Ingress ingress = new Ingress(8 * 1024);
+
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final ClientLinkContract.Recorder recorder = new ClientLinkContract.Recorder();
-
-    @AfterEach
-    void free() {
-        ingress.free();
-    }
 
     @Test
     void shouldYieldNothingOnlyWhenItIsEmpty() {

@@ -22,6 +22,7 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PingReplyEncoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +30,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,42 +45,26 @@ import org.junit.jupiter.api.Timeout;
 class LocalConnectionTest {
     private static final int CONNECTIONS_MAX = 2;
 
-    private static final LocalHandler SILENT = new LocalHandler() {
-        @Override
-        public void onReply(DirectBuffer buffer, int offset, int length) {
-            // no requests are sent
-        }
-
-        @Override
-        public void onClosed(String reason) {
-            // the test is over
-        }
-    };
+    private static final LocalHandler SILENT = new Handler(length -> {}, reason -> {});
 
     private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
             .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .connectionsMax(CONNECTIONS_MAX));
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop thread = threads.next();
-    private final AtomicLong connected = new AtomicLong();
-    private final AtomicLong disconnected = new AtomicLong();
+    private final ClientLinkContract.Recorder node = new ClientLinkContract.Recorder();
 
-    private final ClientHandler node = new ClientHandler() {
+    private record Handler(IntConsumer onLength, Consumer<String> onReason) implements LocalHandler {
         @Override
-        public void onConnected(long connectionId) {
-            connected.set(connectionId);
+        public void onReply(DirectBuffer buffer, int offset, int length) {
+            onLength.accept(length);
         }
 
         @Override
-        public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
-            // no requests are sent
+        public void onClosed(String reason) {
+            onReason.accept(reason);
         }
-
-        @Override
-        public void onDisconnected(long connectionId) {
-            disconnected.set(connectionId);
-        }
-    };
+    }
 
     @AfterEach
     void close() {
@@ -85,37 +72,38 @@ class LocalConnectionTest {
         link.close();
     }
 
+    /** Returns the ID of a new connection. */
+    private long connect(NettyClientLink to, LocalHandler handler) throws Exception {
+        thread.submit(() -> to.connect(thread, handler)).get();
+        return awaitConnection(to);
+    }
+
+    private long awaitConnection(NettyClientLink to) {
+        while (node.connected.isEmpty()) {
+            to.poll(node, 10);
+        }
+        return node.connected.remove(0);
+    }
+
     @Test
     void shouldCloseAConnectionWhoseHandlerThrows() throws Exception {
         CompletableFuture<String> closed = new CompletableFuture<>();
         CopyOnWriteArrayList<Integer> lengths = new CopyOnWriteArrayList<>();
-        LocalHandler handler = new LocalHandler() {
-            @Override
-            public void onReply(DirectBuffer buffer, int offset, int length) {
-                lengths.add(length);
-                throw new IllegalStateException("I do not understand");
-            }
-
-            @Override
-            public void onClosed(String reason) {
-                closed.complete(reason);
-            }
+        IntConsumer failing = length -> {
+            lengths.add(length);
+            throw new IllegalStateException("I do not understand");
         };
-        thread.submit(() -> link.connect(thread, handler)).get();
-        while (connected.get() == 0) {
-            link.poll(node, 10);
-        }
+        long id = connect(link, new Handler(failing, closed::complete));
+
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
-        PingReplyEncoder encoder = new PingReplyEncoder().wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder());
-        encoder.correlationId(0).revision(0).raftTerm(0).flags().clear();
-        link.send(connected.get(), reply, 0, encoder.limit());
-        link.send(connected.get(), reply, 0, encoder.limit());
+        link.send(id, reply, 0, pong(reply));
+        link.send(id, reply, 0, pong(reply));
         link.flush();
         assertTrue(closed.get(30, TimeUnit.SECONDS).contains("I do not understand"));
-        while (disconnected.get() == 0) {
+        while (node.disconnected.isEmpty()) {
             link.poll(node, 10);
         }
-        assertEquals(connected.get(), disconnected.get());
+        assertEquals(List.of(id), node.disconnected);
         assertEquals(1, lengths.size(), "nothing is delivered behind what was not taken");
     }
 
@@ -143,35 +131,20 @@ class LocalConnectionTest {
             }
         };
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
-        LocalHandler handler = new LocalHandler() {
-            @Override
-            public void onReply(DirectBuffer buffer, int offset, int length) {
-                received.add("reply");
-            }
-
-            @Override
-            public void onClosed(String reason) {
-                received.add(reason);
-            }
-        };
         ClientLinkContext context =
                 new ClientLinkContext().address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         context.localAllocator = allocator;
         try (NettyClientLink small = new NettyClientLink(context)) {
-            thread.submit(() -> small.connect(thread, handler)).get();
-            while (connected.get() == 0) {
-                small.poll(node, 10);
-            }
+            long id = connect(small, new Handler(length -> received.add("reply"), received::add));
             UnsafeBuffer reply = new UnsafeBuffer(new byte[100_000]); // two of these do not fit one buffer
-            PingReplyEncoder encoder = new PingReplyEncoder().wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder());
-            encoder.correlationId(0).revision(0).raftTerm(0).flags().clear();
-            small.send(connected.get(), reply, 0, reply.capacity());
+            pong(reply);
+            small.send(id, reply, 0, reply.capacity());
             isFull.set(true);
-            assertThrows(OutOfMemoryError.class, () -> small.send(connected.get(), reply, 0, reply.capacity()));
+            assertThrows(OutOfMemoryError.class, () -> small.send(id, reply, 0, reply.capacity()));
             isFull.set(false);
             small.flush();
             assertEquals("reply", received.take());
-            small.send(connected.get(), reply, 0, reply.capacity());
+            small.send(id, reply, 0, reply.capacity());
             small.flush();
             assertEquals("reply", received.take());
         }
@@ -209,7 +182,7 @@ class LocalConnectionTest {
         assertNotNull(thread.submit(connecting).get());
     }
 
-    private static int pong(ExpandableArrayBuffer reply) {
+    private static int pong(MutableDirectBuffer reply) {
         PingReplyEncoder encoder = new PingReplyEncoder().wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder());
         encoder.correlationId(0).revision(0).raftTerm(0).flags().clear();
         return encoder.limit();
@@ -221,13 +194,11 @@ class LocalConnectionTest {
         LocalConnection silent =
                 thread.submit(() -> link.connect(thread, SILENT)).get();
         thread.submit(silent::pause).get();
-        while (connected.get() == 0) {
-            link.poll(node, 10);
-        }
+        long id = awaitConnection(link);
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         int length = pong(reply);
         int accepted = 0;
-        while (link.send(connected.get(), reply, 0, length) == SendResult.QUEUED) {
+        while (link.send(id, reply, 0, length) == SendResult.QUEUED) {
             accepted++;
             link.flush();
             if (accepted % 1000 == 0) {
@@ -241,33 +212,16 @@ class LocalConnectionTest {
     @Test
     void shouldDeliverOtherRepliesAfterOneHandlerThrows() throws Exception {
         CompletableFuture<Integer> received = new CompletableFuture<>();
-        LocalHandler failing = new LocalHandler() {
-            @Override
-            public void onReply(DirectBuffer buffer, int offset, int length) {
-                throw new IllegalStateException("I do not understand");
-            }
-
-            @Override
-            public void onClosed(String reason) {}
-        };
-        LocalHandler patient = new LocalHandler() {
-            @Override
-            public void onReply(DirectBuffer buffer, int offset, int length) {
-                received.complete(length);
-            }
-
-            @Override
-            public void onClosed(String reason) {}
-        };
+        LocalHandler failing = new Handler(
+                length -> {
+                    throw new IllegalStateException("I do not understand");
+                },
+                reason -> {});
+        LocalHandler patient = new Handler(received::complete, reason -> {});
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         int length = pong(reply);
         for (LocalHandler handler : new LocalHandler[] {failing, patient}) {
-            connected.set(0);
-            thread.submit(() -> link.connect(thread, handler)).get();
-            while (connected.get() == 0) {
-                link.poll(node, 10);
-            }
-            link.send(connected.get(), reply, 0, length);
+            link.send(connect(link, handler), reply, 0, length);
         }
         link.flush();
         assertEquals(length, received.get(30, TimeUnit.SECONDS));

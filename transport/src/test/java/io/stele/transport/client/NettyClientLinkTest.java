@@ -5,13 +5,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
 
 /** The contract over real sockets, on each kind of network thread. */
 class NettyClientLinkTest {
 
     abstract static class OverSockets extends ClientLinkContract {
+        @AutoClose
         private final NettyClientLink link = new NettyClientLink(context());
 
         abstract void configure(ClientLinkContext context);
@@ -23,11 +24,6 @@ class NettyClientLinkTest {
                     .connectionQueueBytesMax(QUEUE_BYTES_MAX);
             configure(context);
             return context;
-        }
-
-        @AfterEach
-        void close() {
-            link.close();
         }
 
         @Override

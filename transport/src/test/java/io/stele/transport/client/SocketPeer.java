@@ -5,7 +5,6 @@ import io.stele.transport.codec.GoodbyeDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -87,8 +86,6 @@ final class SocketPeer implements ClientLinkContract.Peer {
             reason = goodbye.reason();
             reasonText = goodbye.text();
             return receive();
-        } catch (EOFException e) {
-            return null;
         } catch (IOException e) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import static io.stele.transport.peer.Ports.freeAddress;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,7 +11,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.stele.transport.SendResult;
 import io.stele.transport.platform.LinuxUdpOffload;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -45,7 +46,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
 
     @Override
     protected Member open(PeerIdentity identity) {
-        return open(identity, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
+        return open(identity, freeAddress());
     }
 
     private Member open(PeerIdentity identity, PeerAddress address) {
@@ -66,7 +67,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
 
     /** A member that replaces unanswered streams quickly. */
     private Member openImpatient(PeerIdentity identity) {
-        PeerAddress address = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
+        PeerAddress address = freeAddress();
         PeerLinkContext context = context(identity, address);
         context.timeoutNs = TimeUnit.MILLISECONDS.toNanos(100);
         return new Member(identity, new AeronPeerLink(context), address);
@@ -84,12 +85,21 @@ class AeronPeerLinkTest extends PeerLinkContract {
         return System.nanoTime() - startNs > TIME_NS;
     }
 
-    private static int freePort(String host) {
-        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(host, 0))) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static void poll(Member... members) {
+        for (Member member : members) {
+            member.link.poll(member.received, 100);
         }
+    }
+
+    private void pollUntil(String failure, BooleanSupplier condition, Member... members) {
+        for (long round = 0; !condition.getAsBoolean(); round++) {
+            assertFalse(isTimeUp(round), failure);
+            poll(members);
+        }
+    }
+
+    private void awaitConnection(Member one, Member two) {
+        pollUntil("not connected", () -> one.link.isConnected(2) && two.link.isConnected(1), one, two);
     }
 
     @Test
@@ -97,7 +107,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         Path buffers = directory.resolve("aeron-0");
         assertFalse(Files.exists(buffers));
-        one.link.addPeer(2, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
+        one.link.addPeer(2, freeAddress());
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(buffers)));
         one.link.close();
         assertFalse(Files.exists(buffers));
@@ -107,7 +117,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     @Test
     void shouldPreallocateItsBuffersOnDisk() throws IOException {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
-        one.link.addPeer(2, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
+        one.link.addPeer(2, freeAddress());
         try (one.link;
                 Stream<Path> files = Files.walk(directory.resolve("aeron-0"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -143,11 +153,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
             assertThrows(IllegalStateException.class, () -> one.link.addPeer(2, two.address));
             two.link.addPeer(1, address);
         }
-        for (long round = 0; !one.link.isConnected(2) || !two.link.isConnected(1); round++) {
-            assertFalse(isTimeUp(round), "nobody listens");
-            one.link.poll(one.received, 10);
-            two.link.poll(two.received, 10);
-        }
+        awaitConnection(one, two);
         one.link.close();
         two.link.close();
     }
@@ -172,17 +178,12 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     private void hearThatAProcessHasEnded(String host) {
-        Member one = open(new PeerIdentity(CLUSTER, 1, 11), new PeerAddress(host, freePort(host)));
-        Member two = open(new PeerIdentity(CLUSTER, 2, 22), new PeerAddress(host, freePort(host)));
+        Member one = open(new PeerIdentity(CLUSTER, 1, 11), freeAddress(host));
+        Member two = open(new PeerIdentity(CLUSTER, 2, 22), freeAddress(host));
         try (one.link;
                 two.link) {
-            one.link.addPeer(2, two.address);
-            two.link.addPeer(1, one.address);
-            for (long round = 0; !one.link.isConnected(2) || !two.link.isConnected(1); round++) {
-                assertFalse(isTimeUp(round), "they do not find each other");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
-            }
+            introduce(one, two);
+            awaitConnection(one, two);
             one.received.gone.clear(); // a report may have arrived earlier
             two.link.close();
             for (long round = 0; !one.received.gone.contains(2L); round++) {
@@ -200,14 +201,12 @@ class AeronPeerLinkTest extends PeerLinkContract {
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
         try (one.link;
                 two.link) {
-            one.link.addPeer(3, new PeerAddress("127.255.255.255", freePort(LOOPBACK)));
-            one.link.addPeer(2, two.address);
-            two.link.addPeer(1, one.address);
+            one.link.addPeer(3, new PeerAddress("127.255.255.255", freeAddress().port()));
+            introduce(one, two);
             for (long round = 0; two.received.frames.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "nothing arrives");
                 one.send(2, StreamKind.URGENT, "hello");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
+                poll(one, two);
             }
         }
     }
@@ -219,7 +218,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     @Test
     void shouldHaveAllItsSocketsWatchedAsLongAsTheyAreOpen() {
         List<DatagramChannel> watched = new ArrayList<>();
-        PeerAddress address = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
+        PeerAddress address = freeAddress();
         PeerLinkContext context = context(new PeerIdentity(CLUSTER, 1, 11), address)
                 .sockets((socket, onPacket) -> {
                     watched.add(socket);
@@ -228,7 +227,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         context.timeoutNs = TimeUnit.MILLISECONDS.toNanos(100);
         Received received = new Received();
         try (PeerLink link = new AeronPeerLink(context)) {
-            link.addPeer(2, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
+            link.addPeer(2, freeAddress());
             assertEquals(2, watched.size(), "one to listen on, one to send with");
             DatagramChannel sending = watched.get(1);
             for (long round = 0; watched.contains(sending); round++) {
@@ -251,18 +250,10 @@ class AeronPeerLinkTest extends PeerLinkContract {
             Path images = PeerDriver.buffersIn(directory.resolve("aeron-1")).resolve("images");
             Path aside = Files.move(images, directory.resolve("aside"));
             one.link.addPeer(2, two.address);
-            for (long round = 0; said.isEmpty(); round++) {
-                assertFalse(isTimeUp(round), "no trouble");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
-            }
+            pollUntil("no trouble", () -> !said.isEmpty(), one, two);
             assertTrue(said.get(0).contains("images"), said.get(0));
             Files.move(aside, images);
-            for (long round = 0; !one.link.isConnected(2); round++) {
-                assertFalse(isTimeUp(round), "it is never heard");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
-            }
+            pollUntil("it is never heard", () -> one.link.isConnected(2), one, two);
         }
     }
 
@@ -270,27 +261,20 @@ class AeronPeerLinkTest extends PeerLinkContract {
     @Test
     void shouldAcceptNewStreamsAfterItsBuffersWereDeleted() throws IOException {
         Path memory = Files.createDirectory(directory.resolve("memory"));
-        PeerAddress address = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
+        PeerAddress address = freeAddress();
         PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);
         PeerLinkContext context = context(identity, address).directory(memory.resolve("buffers"));
         Member one = new Member(identity, new AeronPeerLink(context), address);
         Member two = openImpatient(new PeerIdentity(CLUSTER, 2, 22));
         try (one.link;
                 two.link) {
-            one.link.addPeer(3, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
+            one.link.addPeer(3, freeAddress());
             IoUtil.delete(memory.toFile(), false);
-            for (long round = 0; said.stream().noneMatch(line -> line.endsWith("retrying")); round++) {
-                assertFalse(isTimeUp(round), "it goes on without buffers");
-                one.link.poll(one.received, 100);
-            }
-            one.link.addPeer(2, two.address);
-            two.link.addPeer(1, one.address);
+            pollUntil(
+                    "it goes on without buffers", () -> said.stream().anyMatch(line -> line.endsWith("retrying")), one);
+            introduce(one, two);
             Files.createDirectory(memory);
-            for (long round = 0; !one.link.isConnected(2) || !two.link.isConnected(1); round++) {
-                assertFalse(isTimeUp(round), "it hears nobody");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
-            }
+            awaitConnection(one, two);
         }
     }
 
@@ -301,30 +285,25 @@ class AeronPeerLinkTest extends PeerLinkContract {
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
         try (one.link;
                 two.link) {
-            two.link.addPeer(1, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
+            two.link.addPeer(1, freeAddress());
             one.link.addPeer(2, two.address);
             for (long round = 0; two.received.frames.size() < 2; round++) {
                 assertFalse(isTimeUp(round), "nothing arrives");
                 one.send(2, StreamKind.URGENT, "can you hear me?");
                 one.send(2, StreamKind.BULK, "can you hear me?");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
+                poll(one, two);
                 assertFalse(one.link.isHeard(2));
             }
             two.link.addPeer(1, one.address);
-            for (long round = 0; !one.link.isHeard(2); round++) {
-                assertFalse(isTimeUp(round), "no way back");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
-            }
+            pollUntil("no way back", () -> one.link.isHeard(2), one, two);
         }
     }
 
     /** The copy is followed while the original is silent. It must not win the challenge from its own address. */
     @Test
     void shouldFollowAnAnnouncedAddressUntilAProcessAtTheListedOneRespondsAgain() {
-        PeerAddress listed = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
-        PeerAddress own = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
+        PeerAddress listed = freeAddress();
+        PeerAddress own = freeAddress();
         PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);
         PeerLinkContext context = context(identity, own);
         context.tcpProbe = address -> address.getPort() != listed.port();
@@ -368,21 +347,17 @@ class AeronPeerLinkTest extends PeerLinkContract {
         try (one.link;
                 two.link;
                 clone.link) {
-            one.link.addPeer(2, two.address);
-            two.link.addPeer(1, one.address);
+            introduce(one, two);
             for (long round = 0; one.received.frames.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "they do not find each other");
                 two.send(1, StreamKind.URGENT, "the member");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
+                poll(one, two);
             }
             clone.link.addPeer(1, one.address);
             for (long round = 0; clone.received.reportedDuplicateBy.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "nobody says so");
                 clone.send(1, StreamKind.URGENT, "the clone");
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
-                clone.link.poll(clone.received, 100);
+                poll(one, two, clone);
                 one.link.flush();
             }
             assertEquals(List.of(1L), clone.received.reportedDuplicateBy.subList(0, 1));
@@ -398,15 +373,14 @@ class AeronPeerLinkTest extends PeerLinkContract {
         try (DatagramChannel probe = DatagramChannel.open()) {
             assumeTrue(new LinuxUdpOffload().coalesce(probe), "no UDP offload here");
         }
-        PeerAddress address = new PeerAddress(host, freePort(host));
+        PeerAddress address = freeAddress(host);
         PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);
         Member one = new Member(
                 identity, new AeronPeerLink(context(identity, address).dedicated(isDedicated)), address);
-        Member two = open(new PeerIdentity(CLUSTER, 2, 22), new PeerAddress(host, freePort(host)));
+        Member two = open(new PeerIdentity(CLUSTER, 2, 22), freeAddress(host));
         try (one.link;
                 two.link) {
-            one.link.addPeer(2, two.address);
-            two.link.addPeer(1, one.address);
+            introduce(one, two);
             byte[] frame = new byte[9_000_000];
             new Random(1).nextBytes(frame);
             boolean isSent = false;
@@ -415,8 +389,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
                 isSent = isSent
                         || one.link.send(2, StreamKind.BULK, new UnsafeBuffer(frame), 0, frame.length)
                                 == SendResult.QUEUED;
-                one.link.poll(one.received, 100);
-                two.link.poll(two.received, 100);
+                poll(one, two);
             }
             assertArrayEquals(frame, two.received.frames.get(0));
             DatagramCounts sent = one.link.counters().datagrams(2);
@@ -428,14 +401,14 @@ class AeronPeerLinkTest extends PeerLinkContract {
 
     @Test
     void shouldListenOnEveryUrl() {
-        PeerAddress second = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
-        reach(List.of(new PeerAddress(LOOPBACK, freePort(LOOPBACK)), second), second);
+        PeerAddress second = freeAddress();
+        reach(List.of(freeAddress(), second), second);
     }
 
     @Test
     void shouldReplyFromTheAdvertisedAddressWhenListeningOnAWildcard() {
         assumeTrue(hasAddress("127.0.0.2"), "no second loopback address here");
-        int port = freePort("0.0.0.0");
+        int port = freeAddress("0.0.0.0").port();
         reach(List.of(new PeerAddress("0.0.0.0", port)), new PeerAddress("127.0.0.2", port));
     }
 

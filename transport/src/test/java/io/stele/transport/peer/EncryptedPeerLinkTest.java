@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import static io.stele.transport.peer.Ports.freePort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +19,6 @@ import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -329,12 +329,6 @@ class EncryptedPeerLinkTest {
 
     private TlsContext tls(TlsSettings.Builder settings) {
         return TlsContext.forServer(settings.clientCertAuth(true).build(), (files, cause) -> warnings.add(cause));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private final class Member implements AutoCloseable {

@@ -123,11 +123,15 @@ class FrameGateTest {
     }
 
     private void answer(FrameSealer boot, long challenge) {
-        boot.sealChallenge(2, PeerFrameDescriptor.CHALLENGE_REPLY, challenge);
+        take(challenge(boot, PeerFrameDescriptor.CHALLENGE_REPLY, challenge));
+    }
+
+    private static UnsafeBuffer challenge(FrameSealer boot, byte kind, long challenge) {
+        boot.sealChallenge(2, kind, challenge);
         UnsafeBuffer piece = new UnsafeBuffer(new byte[boot.headerLength() + 8]);
         piece.putBytes(0, boot.header(), 0, boot.headerLength());
         piece.putBytes(boot.headerLength(), boot.challenge(), 0, 8);
-        take(piece);
+        return piece;
     }
 
     @Test
@@ -208,10 +212,7 @@ class FrameGateTest {
 
     @Test
     void shouldReplyToChallengesOfKnownMembers() {
-        sealer.sealChallenge(2, PeerFrameDescriptor.CHALLENGE, 77);
-        UnsafeBuffer piece = new UnsafeBuffer(new byte[sealer.headerLength() + 8]);
-        piece.putBytes(0, sealer.header(), 0, sealer.headerLength());
-        piece.putBytes(sealer.headerLength(), sealer.challenge(), 0, 8);
+        UnsafeBuffer piece = challenge(sealer, PeerFrameDescriptor.CHALLENGE, 77);
         take(piece);
         assertEquals(List.of(), said);
         gate.addPeer(9);

@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import static io.stele.transport.peer.Ports.freeAddress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -44,9 +46,9 @@ final class PeerFloodTest {
     @Test
     void shouldDropTheSetupsOfUnknownSendersBeforeAllocating() throws IOException {
         Random random = new Random(5);
-        PeerAddress address = new PeerAddress("127.0.0.1", freePort());
+        PeerAddress address = freeAddress();
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one")) {
-            link.addPeer(2, new PeerAddress("127.0.0.1", freePort()));
+            link.addPeer(2, freeAddress());
             flood(link, address, ignored -> random.nextInt());
             assertTrue(link.counters().refused(PeerRefusal.UNKNOWN_STREAM) > FORGED / 2, "they were not looked at");
             assertTrue(imageCount("one") <= 4, "streams were let in: " + imageCount("one"));
@@ -55,8 +57,8 @@ final class PeerFloodTest {
 
     @Test
     void shouldLimitTheStreamsThatNameAKnownPeer() throws IOException {
-        PeerAddress address = new PeerAddress("127.0.0.1", freePort());
-        PeerAddress other = new PeerAddress("127.0.0.1", freePort());
+        PeerAddress address = freeAddress();
+        PeerAddress other = freeAddress();
         PeerIdentity two = new PeerIdentity(CLUSTER, 2, 22);
         PeerSessions forger = new PeerSessions(two);
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one")) {
@@ -81,7 +83,7 @@ final class PeerFloodTest {
 
     @Test
     void shouldBoundTheMemoryOfUnfinishedMessagesAcrossStreams() throws IOException {
-        PeerAddress address = new PeerAddress("127.0.0.1", freePort());
+        PeerAddress address = freeAddress();
         PeerSessions sessions = new PeerSessions(new PeerIdentity(CLUSTER, 2, 22));
         int bufferBytes = 512 * 1024; // each stream sends over half of this, and less than the longest message
         int streamCount = IncomingStreams.ASSEMBLY_BYTES_MAX / bufferBytes + 1;
@@ -95,7 +97,7 @@ final class PeerFloodTest {
         context.livenessNs = TIME_NS;
         try (AeronPeerLink link = new AeronPeerLink(context);
                 DatagramSocket socket = new DatagramSocket()) {
-            link.addPeer(2, new PeerAddress("127.0.0.1", freePort()));
+            link.addPeer(2, freeAddress());
 
             while (link.counters().streamResets() == 0) { // datagrams that come before their stream is set up are lost
                 assertTrue(System.nanoTime() - startNs < TIME_NS, "no stream was reset");
@@ -139,10 +141,10 @@ final class PeerFloodTest {
     @Test
     void shouldKeepWorkingAfterRandomDatagrams() throws IOException {
         Random random = new Random(6);
-        PeerAddress address = new PeerAddress("127.0.0.1", freePort());
+        PeerAddress address = freeAddress();
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one");
                 DatagramSocket socket = new DatagramSocket()) {
-            link.addPeer(2, new PeerAddress("127.0.0.1", freePort()));
+            link.addPeer(2, freeAddress());
             for (int i = 0; i < FORGED; i++) {
                 byte[] garbage = new byte[random.nextInt(600)];
                 random.nextBytes(garbage);
@@ -159,18 +161,13 @@ final class PeerFloodTest {
         }
     }
 
-    /** Generates the session IDs of a flood. */
-    private interface Forgery {
-        int sessionId(int i);
-    }
-
-    private void flood(AeronPeerLink link, PeerAddress address, Forgery forgery) throws IOException {
+    private void flood(AeronPeerLink link, PeerAddress address, IntUnaryOperator sessionIds) throws IOException {
         SetupFlyweight setup = new SetupFlyweight(new UnsafeBuffer(new byte[SetupFlyweight.HEADER_LENGTH]));
         byte[] datagram = new byte[SetupFlyweight.HEADER_LENGTH];
         try (DatagramSocket socket = new DatagramSocket()) {
             for (int i = 0; i < FORGED; i++) {
                 setup.termOffset(0)
-                        .sessionId(forgery.sessionId(i))
+                        .sessionId(sessionIds.applyAsInt(i))
                         .streamId(1 + i % LANES)
                         .initialTermId(i)
                         .activeTermId(i)
@@ -216,12 +213,6 @@ final class PeerFloodTest {
             link.poll(received, 100);
             link.flush();
             Thread.onSpinWait();
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            return socket.getLocalPort();
         }
     }
 }

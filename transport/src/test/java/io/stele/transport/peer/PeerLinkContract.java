@@ -65,7 +65,7 @@ public abstract class PeerLinkContract {
         return member;
     }
 
-    private static void introduce(Member a, Member b) {
+    static void introduce(Member a, Member b) {
         a.link.addPeer(b.identity.memberId(), b.address);
         b.link.addPeer(a.identity.memberId(), a.address);
     }

@@ -2,14 +2,13 @@ package io.stele.transport.peer;
 
 import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_DATA;
 import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_PAD;
+import static io.stele.transport.peer.Ports.freeAddress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.stele.transport.SendResult;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,9 +46,9 @@ class StreamResetTest {
 
     @BeforeEach
     void connect() throws IOException {
-        int senderPort = freePort();
-        int receiverPort = freePort();
-        int tapPort = freePort();
+        int senderPort = freeAddress().port();
+        int receiverPort = freeAddress().port();
+        int tapPort = freeAddress().port();
         sender = open(1, senderPort);
         receiver = open(2, receiverPort);
         tap = new UdpTap(tapPort, receiverPort);
@@ -149,11 +148,5 @@ class StreamResetTest {
         context.clock = () -> System.nanoTime() + (memberId == 2 ? skippedNs : 0);
         context.livenessNs = TimeUnit.SECONDS.toNanos(10);
         return new AeronPeerLink(context);
-    }
-
-    private static int freePort() throws IOException {
-        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }
