@@ -29,10 +29,7 @@ final class BTreeTest {
     void shouldKeepItsOrderWhileRangesAreInsertedAndRemoved() {
         for (int seed = 0; seed < WAVE_SEEDS; seed++) {
             Random random = new Random(seed);
-            PageStoreContext context = new PageStoreContext().blockBytes(512).regionBytes(64 * 1024);
-            for (int i = 0; i < PageStoreContext.TREE_COUNT; i++) {
-                context.pageBytes(i, 512);
-            }
+            PageStoreContext context = Stores.context(512, 64 * 1024, 512);
             PageStore store = PageStore.open(new HeapFileStore(4 << 20), context);
             ModelTree model = new ModelTree();
             for (int wave = 0; wave < 60; wave++) {

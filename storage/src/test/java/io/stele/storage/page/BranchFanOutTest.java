@@ -50,11 +50,7 @@ final class BranchFanOutTest {
     private void fillAndEmpty(Order order, int blockBytes, int pageBytes, int regionBytes) {
         for (int keyLength : KEY_LENGTHS) {
             HeapFileStore files = new HeapFileStore(48 << 20);
-            PageStoreContext context =
-                    new PageStoreContext().blockBytes(blockBytes).regionBytes(regionBytes);
-            for (int i = 0; i < PageStoreContext.TREE_COUNT; i++) {
-                context.pageBytes(i, pageBytes);
-            }
+            PageStoreContext context = Stores.context(blockBytes, regionBytes, pageBytes);
             PageStore store = PageStore.open(files, context);
             if (keyLength > store.keyLengthMax()) {
                 continue;

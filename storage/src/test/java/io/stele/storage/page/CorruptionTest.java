@@ -228,11 +228,7 @@ final class CorruptionTest {
     }
 
     private static PageStoreContext context() {
-        PageStoreContext context = new PageStoreContext().blockBytes(BLOCK).regionBytes(64 * 1024);
-        for (int i = 0; i < PageStoreContext.TREE_COUNT; i++) {
-            context.pageBytes(i, PAGE);
-        }
-        return context;
+        return Stores.context(BLOCK, 64 * 1024, PAGE);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.stele.storage.page;
 
 import static io.stele.storage.file.DiskWrites.Cause.RELOCATION;
 import static io.stele.storage.file.DiskWrites.Cause.VALUES;
+import static io.stele.storage.page.Stores.settle;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -55,7 +56,7 @@ final class ExtentTest {
             store.expectGrowth(liveBytes / 2);
             putUntil(putBytes + liveBytes / 3, length);
             removeUntil(liveCount);
-            settle();
+            settle(store);
             assertTrue(store.fileLength() >= fileLength, "the file was cut in cycle " + cycle);
             fileLength = store.fileLength();
         }
@@ -73,11 +74,11 @@ final class ExtentTest {
         putUntil(40 << 20, length);
         store.checkpoint();
         removeUntil(keys.size() / 10);
-        settle();
+        settle(store);
         assertTrue(store.fileLength() <= store.spaceUsed() * 1.1 + 3 * REGION, "" + store.fileLength());
         assertTrue(writes.bytes(RELOCATION) <= 2 * store.spaceUsed(), "" + writes.bytes(RELOCATION));
         removeUntil(0);
-        settle();
+        settle(store);
         assertTrue(store.fileLength() <= REGION, "" + store.fileLength());
         assertIntactAfterRestart();
     }
@@ -90,7 +91,7 @@ final class ExtentTest {
         store.checkpoint();
         assertTrue(formatOfFile() <= 2);
         useExtents();
-        settle();
+        settle(store);
         assertTrue(store.isConverting(), "the disk has too little room");
         assertEquals(0, store.values().liveBytes());
 
@@ -99,7 +100,7 @@ final class ExtentTest {
         assertIntactAfterRestart();
         assertEquals(3, formatOfFile());
         assertTrue(store.isConverting());
-        settle();
+        settle(store);
         assertFalse(store.isConverting());
         assertTrue(store.values().liveBytes() > store.spaceUsed() * 0.95);
         assertTrue(store.fileLength() <= store.spaceUsed() * 1.1 + 3 * REGION, "" + store.fileLength());
@@ -114,7 +115,7 @@ final class ExtentTest {
         assertEquals(0, store.values().liveBytes());
         files.lengthMax = Long.MAX_VALUE;
         files.freeBytesReported = 1L << 40;
-        settle();
+        settle(store);
         assertTrue(store.values().liveBytes() >= 100_000);
         assertIntactAfterRestart();
     }
@@ -157,7 +158,7 @@ final class ExtentTest {
         ModelTree seen = model.copy();
         try (ReadView view = store.pin()) {
             removeUntil(10);
-            settle();
+            settle(store);
             putUntil(putBytes + (3 << 20), 5000);
             store.checkpoint();
             seen.assertSame(view.cursor(1));
@@ -299,19 +300,6 @@ final class ExtentTest {
             keys.set(index, keys.get(keys.size() - 1));
             keys.remove(keys.size() - 1);
         }
-    }
-
-    private void settle() {
-        for (int round = 0; round < 30; round++) {
-            for (int steps = 0; store.reclaim(64) > 0; steps++) {
-                assertTrue(steps < 10_000, "reclaim does not end");
-            }
-            if (!store.checkpointWanted()) {
-                return;
-            }
-            store.checkpoint();
-        }
-        throw new AssertionError("reclaim and checkpoints do not come to rest");
     }
 
     private void assertIntactAfterRestart() {

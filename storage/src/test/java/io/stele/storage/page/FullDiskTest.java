@@ -262,10 +262,6 @@ final class FullDiskTest {
     }
 
     private static PageStoreContext context() {
-        PageStoreContext context = new PageStoreContext().blockBytes(512).regionBytes(64 * 1024);
-        for (int i = 0; i < PageStoreContext.TREE_COUNT; i++) {
-            context.pageBytes(i, 1024);
-        }
-        return context;
+        return Stores.context(512, 64 * 1024, 1024);
     }
 }

@@ -83,10 +83,7 @@ final class LiveCorruptionTest {
     private void fill(int seed) {
         random = new Random(seed);
         files = new HeapFileStore(1 << 20);
-        PageStoreContext context = new PageStoreContext().blockBytes(BLOCK).regionBytes(64 * 1024);
-        for (int i = 0; i < PageStoreContext.TREE_COUNT; i++) {
-            context.pageBytes(i, seed % 2 == 0 ? BLOCK : PAGE);
-        }
+        PageStoreContext context = Stores.context(BLOCK, 64 * 1024, seed % 2 == 0 ? BLOCK : PAGE);
         if (seed % 5 == 0) {
             context.sectorChecksumBytesMax(0);
         }

@@ -13,15 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** A reference model of a tree, with methods that compare the two. */
 final class ModelTree {
-    static final class Entry {
-        private final byte[] value;
-        private final boolean counted;
-
-        Entry(byte[] value, boolean counted) {
-            this.value = value;
-            this.counted = counted;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Entry(byte[] value, boolean counted) {}
 
     private final NavigableMap<byte[], Entry> entries;
 

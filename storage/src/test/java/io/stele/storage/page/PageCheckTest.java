@@ -145,17 +145,6 @@ final class PageCheckTest {
     }
 
     private static PageStoreContext context() {
-        return new PageStoreContext()
-                .blockBytes(512)
-                .regionBytes(64 * 1024)
-                .pageBytes(0, 1024)
-                .pageBytes(1, 1024)
-                .pageBytes(2, 512)
-                .pageBytes(3, 512)
-                .pageBytes(4, 512)
-                .pageBytes(5, 512)
-                .pageBytes(6, 512)
-                .pageBytes(8, 512)
-                .pageBytes(7, 512);
+        return Stores.context(512, 64 * 1024, 512).pageBytes(0, 1024).pageBytes(1, 1024);
     }
 }

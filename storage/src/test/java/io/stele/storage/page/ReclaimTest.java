@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import static io.stele.storage.page.Stores.settle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -256,21 +257,6 @@ final class ReclaimTest {
         if (i % 3000 == 0) {
             store.checkpoint();
         }
-    }
-
-    /** Like an idle node: reclaims and checkpoints until there is no work left. */
-    private static void settle(PageStore store) {
-        for (int round = 0; round < 50; round++) {
-            int steps = 0;
-            while (store.reclaim(64) > 0) {
-                assertTrue(++steps < 10_000, "reclaim does not end");
-            }
-            if (!store.checkpointWanted()) {
-                return;
-            }
-            store.checkpoint();
-        }
-        throw new AssertionError("reclaim and checkpoints never finish");
     }
 
     private void key(long number) {

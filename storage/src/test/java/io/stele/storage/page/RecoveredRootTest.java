@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class RecoveredRootTest {
     private static final int CALLS_MAX = 40;
     private static final int SEEDS = 8;
-    private static final PageStoreContext CONTEXT = context();
+    private static final PageStoreContext CONTEXT = Stores.context(512, 128 * 1024, 1024);
 
     @Test
     void shouldKeepTheOpenedRootAfterALaterPowerFailure() {
@@ -36,10 +36,7 @@ class RecoveredRootTest {
     /** Bytes that a failed sync leaves in the page cache never reach the disk unless they are written again. */
     @Test
     void shouldNotRelyOnCachedBytesAfterAFailedSync() {
-        PageStoreContext context = new PageStoreContext().blockBytes(512).regionBytes(128 * 1024);
-        for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
-            context.pageBytes(tree, 4096);
-        }
+        PageStoreContext context = Stores.context(512, 128 * 1024, 4096);
         for (int seed = 0; seed < SEEDS; seed++) {
             SimDisk disk = new SimDisk();
             PageStore first = PageStore.open(disk.mount(), context);
@@ -98,13 +95,5 @@ class RecoveredRootTest {
             store.tree(0).put(key, 0, Long.BYTES, value, 0, value.capacity(), false);
         }
         store.userMetadata().putLong(0, generation);
-    }
-
-    private static PageStoreContext context() {
-        PageStoreContext context = new PageStoreContext().blockBytes(512).regionBytes(128 * 1024);
-        for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
-            context.pageBytes(tree, 1024);
-        }
-        return context;
     }
 }

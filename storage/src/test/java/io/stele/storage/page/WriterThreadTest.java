@@ -144,10 +144,7 @@ final class WriterThreadTest {
     }
 
     private PageStore open() {
-        PageStoreContext context = new PageStoreContext().blockBytes(BLOCK).regionBytes(REGION);
-        for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
-            context.pageBytes(tree, 2 * BLOCK);
-        }
+        PageStoreContext context = Stores.context(BLOCK, REGION, 2 * BLOCK);
         PageStore opened = PageStore.open(disk.mount(), context);
         opened.tree(1).useExtents((key, value, into) -> 0);
         return opened;

@@ -19,7 +19,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +28,7 @@ class SuperblockTest {
     @TempDir
     Path directory;
 
+    @AutoClose
     private FileStore store;
 
     @BeforeEach
@@ -38,11 +39,6 @@ class SuperblockTest {
             superblock.save(5, 33);
             superblock.save(6, 44);
         }
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test
