@@ -1,5 +1,6 @@
 package io.stele.backup.etcd;
 
+import static io.stele.backup.etcd.EtcdFiles.load;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -23,20 +24,23 @@ import io.stele.transport.codec.AuthChangeRequestEncoder;
 import io.stele.transport.snapshot.SnapshotSummary;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EtcdExportTest {
     private final List<String> warnings = new ArrayList<>();
+
+    @AutoClose
+    private final MachineFixture state = new MachineFixture();
+
     private Path file;
 
     @BeforeEach
@@ -46,13 +50,11 @@ class EtcdExportTest {
 
     @Test
     void shouldWriteTheRecordsThatEtcdWrote() throws IOException {
-        try (InputStream in = new GZIPInputStream(getClass().getResourceAsStream("etcd-3.4.db.gz"))) {
-            Files.write(file, in.readAllBytes());
-        }
+        Files.write(file, EtcdFiles.savedByEtcd());
         String[] buckets = {"key", "lease", "authRoles", "auth", "authUsers"};
         List<String> original = records(buckets);
-        try (MachineFixture state = load()) {
-            export(state);
+        try (MachineFixture loaded = load(file, true)) {
+            export(loaded);
         }
         assertEquals(original, records(buckets));
         assertEquals(List.of(), warnings);
@@ -60,11 +62,9 @@ class EtcdExportTest {
 
     @Test
     void shouldExportAnEmptyStore() throws IOException {
-        try (MachineFixture state = new MachineFixture()) {
-            export(state);
-            assertEquals(List.of(), records("key", "meta", "lease", "members", "members_removed", "cluster", "alarm"));
-            assertRestoresAs(state);
-        }
+        export(state);
+        assertEquals(List.of(), records("key", "meta", "lease", "members", "members_removed", "cluster", "alarm"));
+        assertRestoresAs(state);
     }
 
     /** The file must not depend on how far the sweep is, or on whether it removes versions or only lists them. */
@@ -94,118 +94,100 @@ class EtcdExportTest {
 
     @Test
     void shouldKeepABumpedRevision() throws IOException {
-        try (MachineFixture state = new MachineFixture()) {
-            state.ask(Request.put("kept", "1"));
-            state.ask(Request.put("gone", "1"));
-            state.ask(Request.delete("gone"));
-            MemberRecord member = new MemberRecord(1, "m", List.of("http://127.0.0.1:2380"), List.of());
-            MachineRestore.begin(state.store(), List.of(member), 1000, true);
-            state.checkpoint();
-            state.restart();
-            export(state);
-            List<String> versions = records("key");
-            assertEquals(2, versions.size());
-            assertEquals("key 00000000000003ec5f000000000000000074 ", versions.get(1));
-            assertEquals(1004, state.machine().revision());
-            assertRestoresAs(state);
-        }
+        state.ask(Request.put("kept", "1"));
+        state.ask(Request.put("gone", "1"));
+        state.ask(Request.delete("gone"));
+        MemberRecord member = new MemberRecord(1, "m", List.of("http://127.0.0.1:2380"), List.of());
+        MachineRestore.begin(state.store(), List.of(member), 1000, true);
+        state.checkpointAndRestart();
+        export(state);
+        List<String> versions = records("key");
+        assertEquals(2, versions.size());
+        assertEquals("key 00000000000003ec5f000000000000000074 ", versions.get(1));
+        assertEquals(1004, state.machine().revision());
+        assertRestoresAs(state);
     }
 
     @Test
     void shouldExportThePinnedStateWhileWritesGoOn() throws IOException {
-        try (MachineFixture state = new MachineFixture().withExtents()) {
-            for (int i = 0; i < 500; i++) {
-                state.ask(Request.put("key" + i % 100, "v".repeat(i * 7)));
-            }
-            state.ask(new Request.Compact(250));
-            byte[] expected = export(state);
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            try (EtcdExport export =
-                    new EtcdExport(state.machine(), state.store().pin(), warnings::add)) {
-                for (int i = 0; !export.isDone(); i++) {
-                    out.writeBytes(export.nextPiece().toByteArray());
-                    state.ask(new Request.Compact(
-                            state.ask(Request.put("key" + i, "new")).revision()));
-                    state.settle();
-                    state.checkpoint();
-                }
-            }
-            assertArrayEquals(expected, out.toByteArray());
+        state.withExtents();
+        for (int i = 0; i < 500; i++) {
+            state.ask(Request.put("key" + i % 100, "v".repeat(i * 7)));
         }
+        state.ask(new Request.Compact(250));
+        byte[] expected = export(state);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (EtcdExport export = new EtcdExport(state.machine(), state.store().pin(), warnings::add)) {
+            for (int i = 0; !export.isDone(); i++) {
+                out.writeBytes(export.nextPiece().toByteArray());
+                state.ask(new Request.Compact(
+                        state.ask(Request.put("key" + i, "new")).revision()));
+                state.settle();
+                state.checkpoint();
+            }
+        }
+        assertArrayEquals(expected, out.toByteArray());
     }
 
     @Test
     void shouldLeaveOutALeasesRemainingTtl() throws IOException {
-        try (MachineFixture state = new MachineFixture()) {
-            state.ask(new Request.LeaseGrant(-1, 100));
-            state.ask(new Request.LeaseGrant(7, 100));
-            long index = state.machine().appliedIndex();
-            state.applyAs(null, AuthRequests.of(new Request.LeaseCheckpoint(3, 7, index, 5)));
-            LeaseRecord lease = new LeaseRecord();
-            assertTrue(state.machine().leases().find(7, lease));
-            assertEquals(5, lease.remaining());
-            export(state);
-            assertEquals(
-                    List.of("lease 0000000000000007 08071064", "lease ffffffffffffffff 08ffffffffffffffffff011064"),
-                    records("lease"));
-        }
+        state.ask(new Request.LeaseGrant(-1, 100));
+        state.ask(new Request.LeaseGrant(7, 100));
+        long index = state.machine().appliedIndex();
+        state.applyAs(null, AuthRequests.of(new Request.LeaseCheckpoint(3, 7, index, 5)));
+        LeaseRecord lease = new LeaseRecord();
+        assertTrue(state.machine().leases().find(7, lease));
+        assertEquals(5, lease.remaining());
+        export(state);
+        assertEquals(
+                List.of("lease 0000000000000007 08071064", "lease ffffffffffffffff 08ffffffffffffffffff011064"),
+                records("lease"));
     }
 
     @Test
     void shouldNameWhatEtcdCannotUse() throws IOException {
-        try (MachineFixture state = new MachineFixture().withExtents()) {
-            state.ask(Request.put("\0v2\0n\0a", "1"));
-            state.apply(Request.put("large", "x".repeat(3_000_000)));
-            assertNull(IndexRequests.apply(state.machine(), IndexRequests.create("pods", "/pods/")));
-            var badHash = AuthRequests.message(
-                    AuthChangeRequestEncoder.TEMPLATE_ID,
-                    AuthChangeRequestEncoder.BLOCK_LENGTH,
-                    "a\nb",
-                    "",
-                    "x",
-                    "",
-                    "");
-            state.admin(
-                    AuthRequests.with(
-                            badHash, AuthChangeRequestEncoder.changeEncodingOffset(), AuthChange.USER_ADD.value()),
-                    AuthRequests.password(AuthChange.USER_ADD, "good", "secret"),
-                    AuthRequests.change(AuthChange.ROLE_ADD, "\377", ""),
-                    AuthRequests.change(AuthChange.USER_GRANT, "good", "\377"));
-            export(state);
-            List<String> expected =
-                    List.of("index 'pods'", "--max-request-bytes", "v2 API", "'a?b' has no bcrypt", "'good' loses");
-            assertEquals(expected.size(), warnings.size(), warnings::toString);
-            for (int i = 0; i < expected.size(); i++) {
-                assertTrue(warnings.get(i).contains(expected.get(i)), warnings.get(i));
-            }
-            assertRestoresAs(state);
-            try (MachineFixture restored = load()) {
-                assertFalse(restored.machine()
-                        .auth()
-                        .user("good".getBytes(ISO_8859_1))
-                        .hasRole(new byte[] {-1}));
-            }
+        state.withExtents();
+        state.ask(Request.put("\0v2\0n\0a", "1"));
+        state.apply(Request.put("large", "x".repeat(3_000_000)));
+        assertNull(IndexRequests.apply(state.machine(), IndexRequests.create("pods", "/pods/")));
+        var badHash = AuthRequests.message(
+                AuthChangeRequestEncoder.TEMPLATE_ID, AuthChangeRequestEncoder.BLOCK_LENGTH, "a\nb", "", "x", "", "");
+        state.admin(
+                AuthRequests.with(
+                        badHash, AuthChangeRequestEncoder.changeEncodingOffset(), AuthChange.USER_ADD.value()),
+                AuthRequests.password(AuthChange.USER_ADD, "good", "secret"),
+                AuthRequests.change(AuthChange.ROLE_ADD, "\377", ""),
+                AuthRequests.change(AuthChange.USER_GRANT, "good", "\377"));
+        export(state);
+        List<String> expected =
+                List.of("index 'pods'", "--max-request-bytes", "v2 API", "'a?b' has no bcrypt", "'good' loses");
+        assertEquals(expected.size(), warnings.size(), warnings::toString);
+        for (int i = 0; i < expected.size(); i++) {
+            assertTrue(warnings.get(i).contains(expected.get(i)), warnings.get(i));
+        }
+        assertRestoresAs(state);
+        try (MachineFixture restored = load(file, true)) {
+            assertFalse(
+                    restored.machine().auth().user("good".getBytes(ISO_8859_1)).hasRole(new byte[] {-1}));
         }
     }
 
     @Test
     void shouldCountLiveKeysDuringAnUnfinishedCompaction() throws Exception {
         GeneratedBoltFile bolt = new GeneratedBoltFile(4096, "key", "meta");
-        try (MachineFixture state = new MachineFixture()) {
-            for (int i = 0; i < 200; i++) {
-                state.ask(i % 7 == 3 ? Request.delete("key" + (i - 1) % 40) : Request.put("key" + i % 40, "1"));
-            }
-            export(state);
-            try (FileChannel channel = FileChannel.open(file)) {
-                new BoltFile(file, channel).forEach("key", (key, value) -> bolt.put("key", key, value));
-            }
-            bolt.put("meta", "scheduledCompactRev", EtcdRecords.revision(150, 0, false));
-            Files.write(file, bolt.toSnapshot());
-            try (FileChannel channel = FileChannel.open(file)) {
-                EtcdDatabase database = new EtcdDatabase(new BoltFile(file, channel));
-                assertEquals(state.machine().keyCount(), new LiveKeyCount(database).count());
-                assertEquals(state.machine().keyCount(), new LiveKeyCount(database, 10).count());
-            }
+        for (int i = 0; i < 200; i++) {
+            state.ask(i % 7 == 3 ? Request.delete("key" + (i - 1) % 40) : Request.put("key" + i % 40, "1"));
+        }
+        export(state);
+        try (FileChannel channel = FileChannel.open(file)) {
+            new BoltFile(file, channel).forEach("key", (key, value) -> bolt.put("key", key, value));
+        }
+        bolt.put("meta", "scheduledCompactRev", EtcdRecords.revision(150, 0, false));
+        Files.write(file, bolt.toSnapshot());
+        try (FileChannel channel = FileChannel.open(file)) {
+            EtcdDatabase database = new EtcdDatabase(new BoltFile(file, channel));
+            assertEquals(state.machine().keyCount(), new LiveKeyCount(database).count());
+            assertEquals(state.machine().keyCount(), new LiveKeyCount(database, 10).count());
         }
     }
 
@@ -230,7 +212,7 @@ class EtcdExportTest {
     private void assertRestoresAs(MachineFixture state) {
         long revision = state.machine().revision();
         long compactRevision = state.machine().compactRevision();
-        try (MachineFixture restored = load()) {
+        try (MachineFixture restored = load(file, true)) {
             assertEquals(revision, restored.machine().revision());
             assertEquals(compactRevision, restored.machine().compactRevision());
             assertEquals(
@@ -245,16 +227,6 @@ class EtcdExportTest {
             SnapshotSummary summary = snapshot.summary();
             assertEquals(revision, summary.revision());
             assertEquals(state.machine().keyCount(), summary.keyCount());
-        }
-    }
-
-    private MachineFixture load() {
-        try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, true, line -> {})) {
-            MachineFixture state = new MachineFixture();
-            snapshot.load(state.store());
-            state.checkpoint();
-            state.restart();
-            return state;
         }
     }
 

@@ -1,5 +1,7 @@
 package io.stele.backup.etcd;
 
+import static io.stele.backup.etcd.EtcdFiles.get;
+import static io.stele.backup.etcd.EtcdFiles.load;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,7 +16,6 @@ import io.stele.machine.record.AuthRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.transport.snapshot.SnapshotException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,15 +47,13 @@ class EtcdSnapshotTest {
 
     @BeforeEach
     void unpack(@TempDir Path directory) throws IOException {
-        try (InputStream in = new GZIPInputStream(getClass().getResourceAsStream("etcd-3.4.db.gz"))) {
-            original = in.readAllBytes();
-        }
+        original = EtcdFiles.savedByEtcd();
         file = Files.write(directory.resolve("etcd.db"), original);
     }
 
     @Test
     void shouldKeepKeysAndHistory() {
-        try (MachineFixture state = load(true)) {
+        try (MachineFixture state = load(file, true)) {
             assertEquals(51, state.machine().revision());
             assertEquals(6, state.machine().keyCount());
             assertEquals(List.of(new Reply.Pair("old", "2", 3, 4, 2, 0)), get(state, "old", 49));
@@ -74,7 +72,7 @@ class EtcdSnapshotTest {
 
     @Test
     void shouldKeepUsersRolesAndTheAuthSetting() throws IOException {
-        try (MachineFixture state = load(true)) {
+        try (MachineFixture state = load(file, true)) {
             var auth = state.machine().auth();
             assertTrue(auth.isEnabled());
             assertEquals(FeatureLevel.AUTH, state.machine().featureLevel());
@@ -91,7 +89,7 @@ class EtcdSnapshotTest {
     @Test
     void shouldWriteRevokeAndCompactAfterwards() throws IOException {
         patch("authEnabled\1", "authEnabled\0");
-        try (MachineFixture state = load(false)) {
+        try (MachineFixture state = load(file, false)) {
             assertEquals(100_000, state.machine().leases().ttl(77));
             state.ask(Request.put("hot", "new"));
             state.ask(new Request.LeaseRevoke(77));
@@ -107,7 +105,7 @@ class EtcdSnapshotTest {
     void shouldFinishACompactionThatEtcdOnlyScheduled() throws IOException {
         String setting = "scheduledCompactRev" + "\0".repeat(7);
         patch(setting + (char) 6, setting + (char) 60);
-        try (MachineFixture state = load(false)) {
+        try (MachineFixture state = load(file, false)) {
             assertEquals(60, state.machine().revision());
             assertTrue(state.machine().isPhysicallyCompacted(60));
             assertEquals(6, state.machine().keyCount());
@@ -117,7 +115,7 @@ class EtcdSnapshotTest {
     @Test
     void shouldKeepAKeyWhoseLeaseIsMissing() throws IOException {
         patch("*\00110" + (char) 77, "*\00110" + (char) 78); // value "1", then the lease field
-        try (MachineFixture state = load(false)) {
+        try (MachineFixture state = load(file, false)) {
             assertEquals(78, get(state, "leased", 0).get(0).lease());
             assertEquals(MachineLimits.LEASE_TTL_MAX, state.machine().leases().ttl(78));
         }
@@ -171,30 +169,15 @@ class EtcdSnapshotTest {
         return all;
     }
 
-    private MachineFixture load(boolean checksHash) {
-        try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, checksHash, line -> {})) {
-            MachineFixture state = new MachineFixture();
-            snapshot.load(state.store());
-            state.checkpoint();
-            state.restart();
-            state.settle();
-            state.check();
-            return state;
-        }
-    }
-
     private void assertRefused(String cause) {
-        String message = assertThrows(SnapshotException.class, () -> load(true)).getMessage();
+        String message =
+                assertThrows(SnapshotException.class, () -> load(file, true)).getMessage();
         assertTrue(message.contains(cause), message);
     }
 
     private void patch(String from, String to) throws IOException {
         assertTrue(text(original).contains(from));
         Files.write(file, bytes(text(original).replace(from, to)));
-    }
-
-    private static List<Reply.Pair> get(MachineFixture state, String key, long revision) {
-        return ((Reply.Range) state.ask(Request.rangeAt(key, "", revision))).pairs();
     }
 
     private static byte[] bytes(String text) {

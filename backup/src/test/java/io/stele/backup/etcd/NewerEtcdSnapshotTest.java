@@ -1,5 +1,6 @@
 package io.stele.backup.etcd;
 
+import static io.stele.backup.etcd.EtcdFiles.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -105,16 +106,7 @@ public class NewerEtcdSnapshotTest {
     }
 
     private MachineFixture load(GeneratedBoltFile database) throws Exception {
-        Path file = Files.write(directory.resolve("etcd.db"), database.toSnapshot());
-        try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, true, line -> {})) {
-            MachineFixture state = new MachineFixture();
-            snapshot.load(state.store());
-            state.checkpoint();
-            state.restart();
-            state.settle();
-            state.check();
-            return state;
-        }
+        return EtcdFiles.load(Files.write(directory.resolve("etcd.db"), database.toSnapshot()), true);
     }
 
     /** A message with the fields 1, 2 and so on; null leaves one out. */
@@ -142,9 +134,5 @@ public class NewerEtcdSnapshotTest {
 
     private static byte[] text(String text) {
         return text.getBytes(UTF_8);
-    }
-
-    private static List<Reply.Pair> get(MachineFixture state, String key, long revision) {
-        return ((Reply.Range) state.ask(Request.rangeAt(key, "", revision))).pairs();
     }
 }

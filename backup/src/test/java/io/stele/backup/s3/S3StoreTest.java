@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,9 @@ class S3StoreTest {
     private static final String PARTIAL = "s/1-snap-1.partial";
     private static final String FILE = "s/file.snap";
 
+    @AutoClose
     private FakeS3 s3;
+
     private S3Location location;
     private BackupStore store;
 
@@ -43,11 +45,6 @@ class S3StoreTest {
         s3 = new FakeS3();
         location = S3Location.parse("s3://bucket/" + PREFIX, s3.endpoint());
         store = open();
-    }
-
-    @AfterEach
-    void stop() {
-        s3.close();
     }
 
     @ParameterizedTest
