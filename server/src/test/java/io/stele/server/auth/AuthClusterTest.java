@@ -37,12 +37,11 @@ import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,13 +53,15 @@ class AuthClusterTest {
     private static final DirectBuffer PUT = AuthRequests.of(Request.put("k", "v"));
     private static final DirectBuffer GET = AuthRequests.of(Request.get("k"));
 
-    private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
+    @AutoClose
+    private final SimCluster cluster = new SimCluster(3);
+
     private final Member leader = cluster.leader();
     private final Member follower = cluster.follower();
 
     @BeforeEach
     void enableAuth() {
-        cluster.until("level 2", () -> follower.node.machine().featureLevel() >= FeatureLevel.AUTH);
+        cluster.until("level 2", () -> follower.machine().featureLevel() >= FeatureLevel.AUTH);
         admin(
                 password(AuthChange.USER_ADD, "root", "secret"),
                 change(AuthChange.USER_GRANT, "root", "root"),
@@ -69,11 +70,6 @@ class AuthClusterTest {
                 grant("r", PermissionType.READWRITE, "k", ""),
                 change(AuthChange.USER_GRANT, "u", "r"),
                 change(AuthChange.ENABLE, "", ""));
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test
@@ -100,9 +96,9 @@ class AuthClusterTest {
         SimClient byToken = send(follower, user, PUT);
         SimClient byCertificate =
                 send(follower, new Caller("", "u", "host:2", false), AuthRequests.of(Request.put("new", "v")), PUT);
-        assertNull(AuthRequests.error(next(byToken)));
-        assertNull(AuthRequests.error(next(byCertificate)));
-        assertNull(AuthRequests.error(next(byCertificate)));
+        assertNull(AuthRequests.error(cluster.next(byToken)));
+        assertNull(AuthRequests.error(cluster.next(byCertificate)));
+        assertNull(AuthRequests.error(cluster.next(byCertificate)));
         assertTrue(modRevision("new") < modRevision("k"));
     }
 
@@ -110,11 +106,11 @@ class AuthClusterTest {
     void shouldKeepThePrincipalWhileMembersReplayFromLevelOne() {
         cluster.members.forEach(Member::kill);
         cluster.members.forEach(Member::start);
-        assertEquals(FeatureLevel.BASE, follower.node.machine().featureLevel());
+        assertEquals(FeatureLevel.BASE, follower.machine().featureLevel());
         List<SimClient> clients =
                 cluster.members.stream().map(member -> send(member, ROOT, PUT)).toList();
         for (SimClient client : clients) {
-            assertNull(AuthRequests.error(next(client)));
+            assertNull(AuthRequests.error(cluster.next(client)));
         }
     }
 
@@ -126,27 +122,26 @@ class AuthClusterTest {
         admin(revoke("r", "k", ""));
         SimClient client = send(follower, user, GET, PUT);
         follower.pausedUntilNs = 0;
-        assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(next(client)));
-        assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(next(client)));
+        assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(cluster.next(client)));
+        assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(cluster.next(client)));
     }
 
     @Test
     void shouldEndTheWatchesOfTheOldPassword() {
         SimClient byToken = send(follower, loginAt(leader), watch("k", ""));
         SimClient byCertificate = send(follower, new Caller("", "u", "host:2", false), watch("k", ""));
-        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(next(byToken), 0));
-        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(next(byCertificate), 0));
+        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(cluster.next(byToken), 0));
+        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(cluster.next(byCertificate), 0));
         admin(password(AuthChange.USER_PASSWORD, "u", "other"), PUT);
         assertEquals(ApiError.AUTH_OLD_REVISION.text(), cancelReason(byToken));
-        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(byCertificate), 0));
+        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(cluster.next(byCertificate), 0));
     }
 
     @Test
     void shouldServeNoClientAfterACrashUntilItsAuthChangesAreAppliedAgain() {
         admin(PUT);
         Caller user = loginAt(leader);
-        leader.stop();
-        leader.start();
+        leader.restart();
         assertNull(ask(leader, ROOT, change(AuthChange.USER_DELETE, "u", "")));
         cluster.members.forEach(Member::kill);
         leader.start();
@@ -157,7 +152,7 @@ class AuthClusterTest {
             assertEquals(ApiError.NO_LEADER, ask(leader, caller, watch("k", "")));
         }
         assertNull(ask(leader, Caller.PROBE, blank(RequestType.STATUS)));
-        cluster.members.stream().filter(member -> member != leader).forEach(Member::start);
+        cluster.others(leader).forEach(Member::start);
         assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(leader, user, GET));
         assertNull(ask(leader, ROOT, blank(RequestType.STATUS)));
     }
@@ -165,8 +160,7 @@ class AuthClusterTest {
     @Test
     void shouldServeAloneAfterACrashIfOnlyKeysHaveChanged() {
         Caller user = loginAt(leader);
-        leader.stop();
-        leader.start();
+        leader.restart();
         admin(PUT);
         cluster.members.forEach(Member::kill);
         leader.start();
@@ -177,15 +171,15 @@ class AuthClusterTest {
     void shouldAcknowledgeAnAuthChangeOnlyWhenTheMemberEnforcesIt() {
         follower.pauseFsync(TimeUnit.MILLISECONDS.toNanos(100));
         assertNull(ask(follower, ROOT, change(AuthChange.USER_DELETE, "u", "")));
-        assertNull(follower.node.machine().auth().user("u".getBytes(UTF_8)));
+        assertNull(follower.machine().auth().user("u".getBytes(UTF_8)));
     }
 
     @Test
     void shouldEndAWatchOnRevocation() {
         SimClient watcher = send(follower, loginAt(leader), watch("k", ""));
-        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(next(watcher), 0));
+        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(cluster.next(watcher), 0));
         admin(password(AuthChange.USER_PASSWORD, "root", "other"), PUT);
-        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(watcher), 0));
+        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(cluster.next(watcher), 0));
         send(leader, ROOT, revoke("r", "k", ""), PUT);
         assertEquals(ApiError.PERMISSION_DENIED.text(), cancelReason(watcher));
         cluster.rounds(20);
@@ -197,11 +191,11 @@ class AuthClusterTest {
         admin(change(AuthChange.DISABLE, "", ""));
         SimClient anonymous = send(follower, Caller.ANONYMOUS, watch("k", ""));
         SimClient certified = send(follower, ROOT, watch("", "\0"));
-        assertNull(AuthRequests.error(next(anonymous)));
-        assertNull(AuthRequests.error(next(certified)));
+        assertNull(AuthRequests.error(cluster.next(anonymous)));
+        assertNull(AuthRequests.error(cluster.next(certified)));
         admin(change(AuthChange.ENABLE, "", ""), PUT);
         assertEquals(ApiError.USER_NAME_EMPTY.text(), cancelReason(anonymous));
-        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(certified), 0));
+        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(cluster.next(certified), 0));
     }
 
     @Test
@@ -228,7 +222,7 @@ class AuthClusterTest {
     void shouldExpireLeasesAndLetANewMemberPublishItself() {
         Caller user = loginAt(leader);
         admin(AuthRequests.of(new Request.LeaseGrant(1, 2)), AuthRequests.of(Request.put("leased", "v", 1)));
-        cluster.until("the lease expires", () -> leader.node.machine().keyCount() == 0);
+        cluster.until("the lease expires", () -> leader.machine().keyCount() == 0);
         UnsafeBuffer add = AuthRequests.message(
                 MemberChangeRequestDecoder.TEMPLATE_ID,
                 MemberChangeRequestDecoder.BLOCK_LENGTH,
@@ -238,23 +232,18 @@ class AuthClusterTest {
         assertNull(ask(follower, ROOT, with(add, MemberChangeRequestDecoder.operationEncodingOffset(), 2)));
         Member learner = cluster.join("m4", leader.idOf("m4"));
         SimClient early = send(learner, Caller.ANONYMOUS, blank(RequestType.DIAGNOSTICS), watch("", "\0"));
-        assertEquals(ApiError.UNHEALTHY, AuthRequests.error(next(early)), "the new member has no state yet");
-        assertNull(AuthRequests.error(next(early)));
+        assertEquals(ApiError.UNHEALTHY, AuthRequests.error(cluster.next(early)), "the new member has no state yet");
+        assertNull(AuthRequests.error(cluster.next(early)));
         assertEquals(ApiError.USER_NAME_EMPTY.text(), cancelReason(early), "before any event");
         cluster.until(
                 "the new member has published its name",
-                () -> leader.node
-                        .machine()
-                        .members()
-                        .member(learner.id())
-                        .name()
-                        .equals("m4"));
+                () -> leader.machine().members().member(learner.id()).name().equals("m4"));
         assertNull(ask(learner, user, blank(RequestType.STATUS)));
         assertEquals(ApiError.USER_NAME_EMPTY, ask(learner, Caller.ANONYMOUS, blank(RequestType.STATUS)));
     }
 
     private long modRevision(String key) {
-        DirectBuffer reply = next(send(leader, ROOT, AuthRequests.of(Request.get(key))));
+        DirectBuffer reply = cluster.next(send(leader, ROOT, AuthRequests.of(Request.get(key))));
         return ((Reply.Range) new ReplyCodec().decode(reply, 0, reply.capacity()))
                 .pairs()
                 .get(0)
@@ -263,12 +252,12 @@ class AuthClusterTest {
 
     private String cancelReason(SimClient watcher) {
         return new WatchCanceledReplyDecoder()
-                .wrapAndApplyHeader(next(watcher), 0, new MessageHeaderDecoder())
+                .wrapAndApplyHeader(cluster.next(watcher), 0, new MessageHeaderDecoder())
                 .reason();
     }
 
     private Caller loginAt(Member member) {
-        DirectBuffer reply = next(send(member, Caller.ANONYMOUS, login("u", "secret")));
+        DirectBuffer reply = cluster.next(send(member, Caller.ANONYMOUS, login("u", "secret")));
         assertNull(AuthRequests.error(reply));
         return Caller.ANONYMOUS.withToken(new AuthenticateReplyDecoder()
                 .wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder())
@@ -282,7 +271,7 @@ class AuthClusterTest {
     }
 
     private ApiError ask(Member member, Caller caller, DirectBuffer request) {
-        return AuthRequests.error(next(send(member, caller, request)));
+        return AuthRequests.error(cluster.next(send(member, caller, request)));
     }
 
     private static SimClient send(Member member, Caller caller, DirectBuffer... requests) {
@@ -291,11 +280,5 @@ class AuthClusterTest {
             client.send(request, 0, request.capacity());
         }
         return client;
-    }
-
-    private DirectBuffer next(SimClient client) {
-        byte[][] frame = new byte[1][];
-        cluster.until("a reply", () -> (frame[0] = client.receive()) != null);
-        return new UnsafeBuffer(frame[0]);
     }
 }

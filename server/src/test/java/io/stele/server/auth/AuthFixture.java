@@ -91,7 +91,6 @@ final class AuthFixture implements AuthHost, AutoCloseable {
 
     @Override
     public void close() {
-        state.check();
-        state.close();
+        state.checkAndClose();
     }
 }

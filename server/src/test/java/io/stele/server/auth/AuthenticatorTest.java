@@ -18,17 +18,13 @@ import io.stele.transport.codec.AuthChange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Passwords, simple tokens and certificates. */
 class AuthenticatorTest {
+    @AutoClose
     private final AuthFixture auth = new AuthFixture();
-
-    @AfterEach
-    void close() {
-        auth.close();
-    }
 
     @Test
     void shouldAcceptOnlyTheIssuedTokenAndNeverFallBackToTheCertificate() {
@@ -85,12 +81,10 @@ class AuthenticatorTest {
     @Test
     void shouldKeepTokensOverARestartButNotOverARestore() {
         String token = auth.rootToken();
-        auth.state.checkpoint();
-        auth.state.restart();
+        auth.state.checkpointAndRestart();
         assertEquals("root", auth.userOf(token));
         MachineRestore.begin(auth.state.store(), List.of(new MemberRecord(1, "a", List.of(), List.of())), 0, false);
-        auth.state.checkpoint();
-        auth.state.restart();
+        auth.state.checkpointAndRestart();
         assertNull(auth.userOf(token));
         assertTrue(auth.machine().auth().isEnabled());
     }

@@ -22,21 +22,17 @@ import java.security.KeyPairGenerator;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** JSON Web Tokens: signing methods, expiry, rotation and bad keys. */
 class JwtTest {
+    @AutoClose
     private final AuthFixture auth = new AuthFixture();
 
     @TempDir
     Path directory;
-
-    @AfterEach
-    void close() {
-        auth.close();
-    }
 
     @Test
     void shouldSignAndVerifyWithEveryMethodFromThePrivateKeyAlone() throws Exception {

@@ -11,14 +11,16 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DnsClusterTest {
     private static final int NO_SUCH_NAME = 3;
 
+    @AutoClose
     private DatagramSocket socket;
+
     private DnsCluster dns;
 
     /** A DNS server that has the records of one service. */
@@ -42,11 +44,6 @@ class DnsClusterTest {
         });
         server.setDaemon(true);
         server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        socket.close();
     }
 
     private static byte[] answer(ByteBuffer question) {

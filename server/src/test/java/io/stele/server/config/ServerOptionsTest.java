@@ -19,15 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 final class ServerOptionsTest {
-    @Command
-    private static final class Holder {
-        @Mixin
-        private ServerOptions options;
-    }
 
     @Command
     private static final class Asking {
@@ -38,17 +32,21 @@ final class ServerOptionsTest {
         private boolean help;
     }
 
+    private static ServerConfig parse(String... args) {
+        return parse(Map.of(), args);
+    }
+
     private static ServerConfig parse(Map<String, String> environment, String... args) {
-        Holder holder = new Holder();
-        new CommandLine(holder)
+        ServerOptions options = new ServerOptions();
+        new CommandLine(options)
                 .setDefaultValueProvider(ServerOptions.defaults(environment, args))
                 .parseArgs(args);
-        return holder.options.toConfig();
+        return options.toConfig();
     }
 
     @Test
     void shouldNeedNoArguments() {
-        ServerConfig config = parse(Map.of());
+        ServerConfig config = parse();
         assertEquals("default", config.name());
         assertEquals(Path.of("stele.data"), config.dataDirectory());
         assertEquals(List.of(new ListenUrl("127.0.0.1", 2379)), config.listenClientUrls());
@@ -58,18 +56,15 @@ final class ServerOptionsTest {
 
     @Test
     void shouldParseTheProgressIntervalAsEtcdDoes() {
-        assertEquals(600_000, parse(Map.of()).watchProgressNotifyMs());
-        assertEquals(
-                5_000, parse(Map.of(), "--watch-progress-notify-interval=5s").watchProgressNotifyMs());
-        assertEquals(
-                100, parse(Map.of(), "--watch-progress-notify-interval=1ms").watchProgressNotifyMs());
-        assertEquals(
-                600_000, parse(Map.of(), "--watch-progress-notify-interval=0").watchProgressNotifyMs());
+        assertEquals(600_000, parse().watchProgressNotifyMs());
+        assertEquals(5_000, parse("--watch-progress-notify-interval=5s").watchProgressNotifyMs());
+        assertEquals(100, parse("--watch-progress-notify-interval=1ms").watchProgressNotifyMs());
+        assertEquals(600_000, parse("--watch-progress-notify-interval=0").watchProgressNotifyMs());
     }
 
     @Test
     void shouldParseTheFrontEndFlagsAsEtcdDoes() {
-        FrontEndConfig usual = parse(Map.of()).frontEnds();
+        FrontEndConfig usual = parse().frontEnds();
         assertEquals(FrontEndConfig.DEFAULT, usual);
         FrontEndConfig frontEnds = parse(
                         Map.of("STELE_LISTEN_METRICS_URLS", "http://127.0.0.1:7001"),
@@ -85,17 +80,16 @@ final class ServerOptionsTest {
         assertEquals(300_000, frontEnds.settings().keepaliveMinMs());
         assertEquals(60_000, frontEnds.settings().keepaliveIntervalMs());
         assertEquals(2, frontEnds.settings().keepaliveTimeoutMs());
-        FrontEndConfig leftAlone =
-                parse(Map.of(), "--grpc-keepalive-interval=0").frontEnds();
+        FrontEndConfig leftAlone = parse("--grpc-keepalive-interval=0").frontEnds();
         assertEquals(usual.settings(), leftAlone.settings());
     }
 
     @Test
     void shouldParseTheMembershipRulesAsEtcdDoes() {
-        assertEquals(MemberRules.DEFAULT, parse(Map.of()).cluster().rules());
+        assertEquals(MemberRules.DEFAULT, parse().cluster().rules());
         assertEquals(
                 new MemberRules(3, false),
-                parse(Map.of(), "--max-learners=3", "--strict-reconfig-check=false")
+                parse("--max-learners=3", "--strict-reconfig-check=false")
                         .cluster()
                         .rules());
     }
@@ -123,13 +117,13 @@ final class ServerOptionsTest {
             {"--config-file=" + first, "--config-file=" + last},
             {"--config-file", first.toString(), "--config-file", last.toString()}
         }) {
-            Holder holder = new Holder();
-            new CommandLine(holder)
+            ServerOptions options = new ServerOptions();
+            new CommandLine(options)
                     .setOverwrittenOptionsAllowed(true)
                     .setDefaultValueProvider(ServerOptions.defaults(Map.of(), args))
                     .parseArgs(args);
-            assertEquals("last", holder.options.toConfig().name());
-            assertEquals(128, holder.options.toConfig().maxTxnOps());
+            assertEquals("last", options.toConfig().name());
+            assertEquals(128, options.toConfig().maxTxnOps());
         }
     }
 
@@ -165,7 +159,7 @@ final class ServerOptionsTest {
     @Test
     void shouldTreatAnEmptyConfigFileKeyAsUnset(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("stele.yml"), "name:\ninitial-cluster:\n");
-        assertEquals("default", parse(Map.of(), "--config-file=" + file).name());
+        assertEquals("default", parse("--config-file=" + file).name());
     }
 
     @Test
@@ -197,7 +191,7 @@ final class ServerOptionsTest {
                   TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
                 ]
                 """);
-        ServerConfig config = parse(Map.of(), "--config-file=" + file);
+        ServerConfig config = parse("--config-file=" + file);
         assertEquals("infra1", config.name());
         assertEquals(List.of(new ListenUrl("localhost", 2479)), config.listenClientUrls());
         assertEquals(5000, config.watchProgressNotifyMs());
@@ -234,7 +228,7 @@ final class ServerOptionsTest {
                   client_cert_auth: false
                 """);
         String[] args = {"--config-file=" + file};
-        assertEquals(7, parse(Map.of(), args).maxTxnOps());
+        assertEquals(7, parse(args).maxTxnOps());
         assertEquals(
                 List.of(
                         file + ", line 1: unknown key 'nmae' is ignored; did you mean 'name'?",
@@ -313,28 +307,27 @@ final class ServerOptionsTest {
     }
 
     private static void assertMessage(String expected, String... args) {
-        String message =
-                assertThrows(ConfigException.class, () -> parse(Map.of(), args)).getMessage();
+        String message = assertThrows(ConfigException.class, () -> parse(args)).getMessage();
         assertTrue(message.contains(expected), message);
         assertEquals(1, message.lines().count(), message);
     }
 
     @Test
     void shouldParseIpv6AndLists() {
-        ServerConfig config = parse(Map.of(), "--listen-client-urls=http://[::1]:2379,http://localhost:0");
+        ServerConfig config = parse("--listen-client-urls=http://[::1]:2379,http://localhost:0");
         assertEquals(List.of(new ListenUrl("::1", 2379), new ListenUrl("localhost", 0)), config.listenClientUrls());
         assertEquals("http://[::1]:2379", config.listenClientUrls().get(0).toString());
     }
 
     @Test
     void shouldListenOnAHostWithAnUnderscoreInItsName() {
-        ServerConfig config = parse(Map.of(), "--listen-client-urls=http://stele_node_1:2379");
+        ServerConfig config = parse("--listen-client-urls=http://stele_node_1:2379");
         assertEquals(List.of(new ListenUrl("stele_node_1", 2379)), config.listenClientUrls());
     }
 
     @Test
     void shouldParseAutoCompactionAsEtcdDoes() {
-        assertEquals(AutoCompaction.OFF, parse(Map.of()).autoCompaction());
+        assertEquals(AutoCompaction.OFF, parse().autoCompaction());
         assertEquals(TimeUnit.HOURS.toNanos(5), retention("periodic", "5"));
         assertEquals(TimeUnit.MINUTES.toNanos(90), retention("periodic", "1.5h"));
         assertEquals(TimeUnit.SECONDS.toNanos(5430), retention("periodic", "1h30m30s"));
@@ -362,7 +355,7 @@ final class ServerOptionsTest {
       skip-client-san-verification: true
     """);
         String[] args = {"--config-file=" + file};
-        ServerConfig config = parse(Map.of(), args);
+        ServerConfig config = parse(args);
         assertEquals(5000, config.watchProgressNotifyMs());
         assertEquals(250_000_000, config.warningApplyDurationNs());
         assertEquals(8L << 30, config.quotaBackendBytes());
@@ -396,7 +389,7 @@ final class ServerOptionsTest {
         Files.createDirectories(directory.resolve("m.etcd/member/snap"));
         String name = "--name=" + directory.resolve("m");
         assertMessage("stele snapshot restore", name);
-        assertEquals(Path.of("new"), parse(Map.of(), name, "--data-dir=new").dataDirectory());
+        assertEquals(Path.of("new"), parse(name, "--data-dir=new").dataDirectory());
     }
 
     @Test
@@ -408,12 +401,11 @@ final class ServerOptionsTest {
 
     @Test
     void shouldDefaultToEtcdsElectionTimeoutForLongRequests() {
-        assertEquals(250, parse(Map.of(), "--max-request-bytes=8388608").electionTimeoutMs());
-        assertEquals(1000, parse(Map.of(), "--max-request-bytes=33554432").electionTimeoutMs());
+        assertEquals(250, parse("--max-request-bytes=8388608").electionTimeoutMs());
+        assertEquals(1000, parse("--max-request-bytes=33554432").electionTimeoutMs());
         assertEquals(
                 500,
-                parse(Map.of(), "--max-request-bytes=33554432", "--election-timeout=500")
-                        .electionTimeoutMs());
+                parse("--max-request-bytes=33554432", "--election-timeout=500").electionTimeoutMs());
     }
 
     private static long retention(String mode, String retention) {

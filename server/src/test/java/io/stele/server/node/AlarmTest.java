@@ -8,14 +8,15 @@ import io.stele.machine.AuthRequests;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.StatusReplyDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Quotas and operators raise alarms, and all members refuse the same requests until an alarm is disarmed. */
@@ -29,112 +30,106 @@ final class AlarmTest {
     private final RequestCodec codec = new RequestCodec();
     private final MutableDirectBuffer buffer = codec.buffer();
 
+    @AutoClose
+    private SimCluster cluster;
+
     @Test
     void shouldRefuseWritesOnAllMembersUntilSpaceIsFreedAndTheAlarmIsDisarmed() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR, QUOTA)) {
-            SimCluster.Member leader = cluster.leader();
-            String answer = fill(leader);
-            assertEquals(NO_SPACE, answer);
-            cluster.until("raised everywhere", () -> cluster.members.stream().allMatch(m -> isRaised(m, 1)));
-            for (SimCluster.Member member : cluster.members) {
-                assertEquals(NO_SPACE, member.putNow("more", ""));
-                assertEquals(NO_SPACE, ask(member, grant()));
-                assertTrue(errors(member).contains("alarm:NOSPACE"), errors(member));
-            }
-            assertEquals("ok", ask(cluster.follower(), deleteAll()));
-            assertEquals("ok", ask(leader, compact(leader.node.machine().revision())));
-            cluster.until("freed", () -> leader.node.store().spaceUsed() < QUOTA / 2);
-            assertEquals(NO_SPACE, leader.putNow("more", ""), "only an operator disarms the alarm");
-            for (AlarmTable.Alarm alarm : leader.node.machine().alarms().alarms()) {
-                assertEquals("ok", ask(cluster.follower(), alarm(LIFT, alarm.alarm(), alarm.memberId())));
-            }
-            assertEquals("ok", leader.putNow("more", ""));
-            cluster.until("disarmed everywhere", () -> cluster.members.stream().noneMatch(m -> isRaised(m, 1)));
-            assertEquals("", errors(leader));
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, QUOTA);
+        Member leader = cluster.leader();
+        String answer = fill(leader);
+        assertEquals(NO_SPACE, answer);
+        cluster.until("raised everywhere", () -> cluster.members.stream().allMatch(m -> isRaised(m, 1)));
+        for (Member member : cluster.members) {
+            assertEquals(NO_SPACE, member.putNow("more", ""));
+            assertEquals(NO_SPACE, ask(member, grant()));
+            assertTrue(errors(member).contains("alarm:NOSPACE"), errors(member));
         }
+        assertEquals("ok", ask(cluster.follower(), deleteAll()));
+        assertEquals("ok", ask(leader, compact(leader.machine().revision())));
+        cluster.until("freed", () -> leader.node.store().spaceUsed() < QUOTA / 2);
+        assertEquals(NO_SPACE, leader.putNow("more", ""), "only an operator disarms the alarm");
+        for (AlarmTable.Alarm alarm : leader.machine().alarms().alarms()) {
+            assertEquals("ok", ask(cluster.follower(), alarm(LIFT, alarm.alarm(), alarm.memberId())));
+        }
+        assertEquals("ok", leader.putNow("more", ""));
+        cluster.until("disarmed everywhere", () -> cluster.members.stream().noneMatch(m -> isRaised(m, 1)));
+        assertEquals("", errors(leader));
     }
 
     @Test
     void shouldRefuseAWriteThatExceedsOnlyTheFollowersQuota() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member follower = cluster.follower();
-            cluster.quotaBytes = 1;
-            follower.stop();
-            follower.start();
-            cluster.until("ready", () -> follower.node.status().ready());
-            assertEquals(NO_SPACE, follower.putNow("k", "v"));
-            cluster.until("raised", () -> isRaised(leader, 1));
-        }
+        cluster = new SimCluster(3);
+        Member leader = cluster.leader();
+        Member follower = cluster.follower();
+        cluster.quotaBytes = 1;
+        follower.restart();
+        cluster.untilReady(follower);
+        assertEquals(NO_SPACE, follower.putNow("k", "v"));
+        cluster.until("raised", () -> isRaised(leader, 1));
     }
 
     @Test
     void shouldAllowAuthChangesBeyondTheQuota() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR, QUOTA)) {
-            SimCluster.Member member = cluster.leader();
-            String longKey = "k".repeat(2000);
-            for (int i = 0; member.node.store().spaceUsed() <= QUOTA; i++) {
-                assertEquals("ok", ask(member, AuthRequests.change(AuthChange.ROLE_ADD, "role" + i, "")));
-                assertEquals("ok", ask(member, AuthRequests.grant("role" + i, PermissionType.READ, longKey, "")));
-            }
-            assertEquals("ok", ask(member, AuthRequests.change(AuthChange.ROLE_ADD, "one-more", "")));
+        cluster = new SimCluster(1, SimPeerFaults.FAIR, QUOTA);
+        Member member = cluster.leader();
+        String longKey = "k".repeat(2000);
+        for (int i = 0; member.node.store().spaceUsed() <= QUOTA; i++) {
+            assertEquals("ok", member.sendNow(AuthRequests.change(AuthChange.ROLE_ADD, "role" + i, "")));
+            assertEquals("ok", member.sendNow(AuthRequests.grant("role" + i, PermissionType.READ, longKey, "")));
         }
+        assertEquals("ok", member.sendNow(AuthRequests.change(AuthChange.ROLE_ADD, "one-more", "")));
     }
 
     @Test
     void shouldKeepAlarmsOverARestart() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
-            SimCluster.Member member = cluster.leader();
-            assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.NO_SPACE, 7)));
-            long low = member.node.machine().digestLow();
-            member.kill();
-            member.start();
-            assertEquals(NO_SPACE, cluster.leader().putNow("a", "1"));
-            assertEquals(low, member.node.machine().digestLow());
-            assertEquals("ok", ask(member, alarm(LIFT, AlarmTable.NO_SPACE, 7)));
-            assertEquals("ok", member.putNow("a", "1"));
-            assertNotEquals(low, member.node.machine().digestLow());
-        }
+        cluster = new SimCluster(1);
+        Member member = cluster.leader();
+        assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.NO_SPACE, 7)));
+        long low = member.machine().digestLow();
+        member.killAndStart();
+        assertEquals(NO_SPACE, cluster.leader().putNow("a", "1"));
+        assertEquals(low, member.machine().digestLow());
+        assertEquals("ok", ask(member, alarm(LIFT, AlarmTable.NO_SPACE, 7)));
+        assertEquals("ok", member.putNow("a", "1"));
+        assertNotEquals(low, member.machine().digestLow());
     }
 
     @Test
     void shouldChangeNothingWhileThereIsACorruptAlarm() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
-            SimCluster.Member member = cluster.leader();
-            assertEquals("ok", member.putNow("a", "1"));
-            assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.CORRUPT, member.id())));
-            assertEquals(CORRUPT, member.putNow("a", "2"));
-            assertEquals(CORRUPT, ask(member, deleteAll()));
-            assertEquals(CORRUPT, ask(member, grant()));
-            assertEquals(CORRUPT, ask(member, compact(2)));
-            assertEquals("1", member.getNow("a", false));
-            cluster.rounds(3000);
-            assertTrue(isRaised(member, AlarmTable.CORRUPT), "only an operator disarms the alarm");
-            assertEquals("ok", ask(member, alarm(LIFT, AlarmTable.CORRUPT, member.id())));
-            assertEquals("ok", member.putNow("a", "2"));
-        }
+        cluster = new SimCluster(1);
+        Member member = cluster.leader();
+        assertEquals("ok", member.putNow("a", "1"));
+        assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.CORRUPT, member.id())));
+        assertEquals(CORRUPT, member.putNow("a", "2"));
+        assertEquals(CORRUPT, ask(member, deleteAll()));
+        assertEquals(CORRUPT, ask(member, grant()));
+        assertEquals(CORRUPT, ask(member, compact(2)));
+        assertEquals("1", member.getNow("a", false));
+        cluster.rounds(3000);
+        assertTrue(isRaised(member, AlarmTable.CORRUPT), "only an operator disarms the alarm");
+        assertEquals("ok", ask(member, alarm(LIFT, AlarmTable.CORRUPT, member.id())));
+        assertEquals("ok", member.putNow("a", "2"));
     }
 
     @Test
     void shouldReportANearlyFullDiskInItsStatusWithoutRaisingAnAlarm() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.reserveBytes = 1024 * 1024;
-            SimCluster.Member member = cluster.follower();
-            member.stop();
-            member.start();
-            cluster.until("back", () -> member.node.status().ready());
-            member.disk.quota(member.disk.usedBytes() + 512 * 1024);
-            cluster.until("nearly full", member.node::isOutOfSpace);
-            assertTrue(errors(member).startsWith("NOSPACE: the disk of this member"), errors(member));
-            cluster.rounds(1000);
-            assertEquals("ok", cluster.leader().putNow("a", "1"));
-            member.disk.quota(Long.MAX_VALUE);
-            cluster.until("space is available", () -> !member.node.isOutOfSpace());
-            assertEquals("", errors(member));
-        }
+        cluster = new SimCluster(3);
+        cluster.reserveBytes = 1024 * 1024;
+        Member member = cluster.follower();
+        member.restart();
+        cluster.untilReady(member);
+        member.disk.quota(member.disk.usedBytes() + 512 * 1024);
+        cluster.until("nearly full", member.node::isOutOfSpace);
+        assertTrue(errors(member).startsWith("NOSPACE: the disk of this member"), errors(member));
+        cluster.rounds(1000);
+        assertEquals("ok", cluster.leader().putNow("a", "1"));
+        member.disk.quota(Long.MAX_VALUE);
+        cluster.until("space is available", () -> !member.node.isOutOfSpace());
+        assertEquals("", errors(member));
     }
 
-    private String fill(SimCluster.Member member) {
+    private String fill(Member member) {
         String answer = "ok";
         String value = "x".repeat(4000);
         for (int i = 0; i < 1000 && answer.equals("ok"); i++) {
@@ -145,23 +140,17 @@ final class AlarmTest {
         return answer;
     }
 
-    private static boolean isRaised(SimCluster.Member member, int alarm) {
-        return member.node.machine().alarms().isRaised(alarm);
+    private static boolean isRaised(Member member, int alarm) {
+        return member.machine().alarms().isRaised(alarm);
     }
 
-    private String ask(SimCluster.Member member, int length) {
-        member.send(buffer, length);
-        return member.answer();
+    private String ask(Member member, int length) {
+        return member.sendNow(buffer, length);
     }
 
-    private String ask(SimCluster.Member member, DirectBuffer request) {
-        buffer.putBytes(0, request, 0, request.capacity());
-        return ask(member, request.capacity());
-    }
-
-    private String errors(SimCluster.Member member) {
+    private String errors(Member member) {
         member.send(buffer, codec.status().withId(5));
-        UnsafeBuffer frame = new UnsafeBuffer(member.answerFrame());
+        UnsafeBuffer frame = member.answerFrame();
         StatusReplyDecoder reply = new StatusReplyDecoder().wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder());
         reply.skipServerVersion();
         reply.skipStorageVersion();

@@ -4,50 +4,47 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.config.AutoCompaction;
-import io.stele.transport.peer.sim.SimPeerFaults;
+import io.stele.server.node.SimCluster.Member;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class AutoCompactionTest {
-    private final SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR);
-    private SimCluster.Member node;
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private final SimCluster cluster = new SimCluster(1);
+
+    private Member node;
 
     @Test
     void shouldKeepTheHistoryOfThePeriodAndNoMore() {
         restart(new AutoCompaction(AutoCompaction.Mode.PERIODIC, TimeUnit.MINUTES.toNanos(10)));
-        long begin = node.node.machine().revision();
+        long begin = node.machine().revision();
         putEverySecond(600);
-        assertTrue(node.node.machine().compactRevision() <= begin, "nothing is older than the period");
+        assertTrue(node.machine().compactRevision() <= begin, "nothing is older than the period");
         putEverySecond(660);
-        long compacted = node.node.machine().compactRevision() - begin;
+        long compacted = node.machine().compactRevision() - begin;
         assertTrue(compacted >= 500 && compacted <= 660, "compacted: " + compacted);
-        assertTrue(node.node.machine().isPhysicallyCompacted(compacted + begin - 1));
+        assertTrue(node.machine().isPhysicallyCompacted(compacted + begin - 1));
     }
 
     @Test
     void shouldCompactToTheRetainedRevisionCountEveryFiveMinutes() {
         restart(new AutoCompaction(AutoCompaction.Mode.REVISION, 100));
-        long begin = node.node.machine().revision();
+        long begin = node.machine().revision();
         putEverySecond(290);
-        assertEquals(-1, node.node.machine().compactRevision());
+        assertEquals(-1, node.machine().compactRevision());
         putEverySecond(20);
-        long compacted = node.node.machine().compactRevision() - begin;
+        long compacted = node.machine().compactRevision() - begin;
         assertTrue(compacted >= 190 && compacted <= 210, "compacted: " + compacted);
     }
 
     private void restart(AutoCompaction autoCompaction) {
         cluster.autoCompaction = autoCompaction;
         node = cluster.leader();
-        node.kill();
-        node.start();
+        node.killAndStart();
         node = cluster.leader();
     }
 

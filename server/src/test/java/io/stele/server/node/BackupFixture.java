@@ -17,6 +17,7 @@ import io.stele.index.AbsentKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.machine.record.MachineLimits;
 import io.stele.server.config.BackupConfig;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupStatus;
 import io.stele.storage.file.sim.SimDisk;
@@ -51,7 +52,7 @@ final class BackupFixture {
     int retentionCount;
     long walBytes = 1L << 30;
     int recentStates = 1024;
-    Consumer<SimCluster.Member> setUp = member -> {};
+    Consumer<Member> setUp = member -> {};
 
     private long earlierClustersMs;
 
@@ -79,7 +80,7 @@ final class BackupFixture {
         return isShared ? directory() : root.resolve("backup-" + member);
     }
 
-    BackupStatus status(SimCluster.Member member) {
+    BackupStatus status(Member member) {
         return member.node.backupFeed().status(cluster.nowNs);
     }
 
@@ -109,7 +110,7 @@ final class BackupFixture {
 
     /** Copies the members' own directories into one, as rclone would. */
     void merge() throws IOException {
-        for (SimCluster.Member member : cluster.members) {
+        for (Member member : cluster.members) {
             Path from = directoryOf(member.name);
             for (Path file : files(from, "")) {
                 Path to = directory().resolve(from.relativize(file));

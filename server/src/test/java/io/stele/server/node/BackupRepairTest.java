@@ -100,8 +100,7 @@ final class BackupRepairTest {
         cluster.rounds(31_000);
         for (Member member : cluster.members) {
             if (restarts) {
-                member.stop();
-                member.start();
+                member.restart();
             }
             member.isBackupHanging = false;
         }
@@ -127,12 +126,12 @@ final class BackupRepairTest {
                 cluster.rounds(i == 60 ? 3500 : 0); // the backup releases the WAL
             }
             backup.write("last", 3);
-            long appliedIndex = cluster.leader().node.machine().appliedIndex();
+            long appliedIndex = cluster.leader().machine().appliedIndex();
             behind.isBackupHanging = true;
             behind.start();
-            cluster.until("an install", () -> behind.node.machine().installedIndex() >= appliedIndex);
+            cluster.until("an install", () -> behind.machine().installedIndex() >= appliedIndex);
             assertTrue(backup.status(cluster.leader()).revision()
-                    >= behind.node.machine().revision());
+                    >= behind.machine().revision());
             backup.write("after", 3);
             behind.kill();
             behind.isBackupHanging = false;
@@ -159,11 +158,11 @@ final class BackupRepairTest {
             assertEquals("ok", cluster.leader().putNow("long", LONG_VALUE + i));
         }
         cluster.rounds(2500);
-        long appliedIndex = cluster.leader().node.machine().appliedIndex();
+        long appliedIndex = cluster.leader().machine().appliedIndex();
 
         assertFalse(cluster.leader().node.backupFeed().holdsSnapshot(appliedIndex, cluster.nowNs, cluster.nowNs));
         behind.start();
-        cluster.until("an install", () -> behind.node.machine().installedIndex() >= appliedIndex);
+        cluster.until("an install", () -> behind.machine().installedIndex() >= appliedIndex);
     }
 
     static void damage(Path file, boolean isTruncated) throws IOException {

@@ -64,7 +64,7 @@ final class BackupRestoreTest {
                 member.ask(new Request.Compact(revision, true));
             }
             backup.cluster.rounds(10);
-            digests.add(member.node.machine().digestLow());
+            digests.add(member.machine().digestLow());
             member.ask(Request.put("key" + revision % 4, "value " + revision, revision));
         }
         backup.awaitBackedUp();

@@ -3,7 +3,7 @@ package io.stele.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.peer.sim.SimPeerFaults;
+import io.stele.server.node.SimCluster.Member;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +17,8 @@ final class CheckpointPaceTest {
 
     @Test
     void shouldKeepAdmittingWritesWhileACheckpointMakesNoProgress() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
-            SimCluster.Member member = cluster.leader();
+        try (SimCluster cluster = new SimCluster(1)) {
+            Member member = cluster.leader();
             member.checkpointStepNs = TimeUnit.MINUTES.toNanos(1);
             long slowestNs = 0;
             for (int i = 0; i < 230; i++) {
@@ -35,8 +35,8 @@ final class CheckpointPaceTest {
     @Test
     void shouldDelayWritesToBoundTheLog() {
         for (int batchCount : new int[] {70, 100, 130}) {
-            try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
-                SimCluster.Member member = cluster.leader();
+            try (SimCluster cluster = new SimCluster(1)) {
+                Member member = cluster.leader();
                 member.checkpointStepNs = TimeUnit.MILLISECONDS.toNanos(200);
                 int putCount = 0;
                 for (int batch = 0; batch < batchCount; batch++) {
@@ -47,13 +47,11 @@ final class CheckpointPaceTest {
                         assertEquals("ok", member.answer());
                     }
                 }
-                member.kill();
-                member.start();
-                long replayed =
-                        member.node.log().lastIndex() - member.node.machine().appliedIndex();
+                member.killAndStart();
+                long replayed = member.node.log().lastIndex() - member.machine().appliedIndex();
                 assertTrue(replayed <= REPLAYED_ENTRIES_MAX, replayed + " entries to replay");
-                cluster.until("ready", () -> member.node.status().ready());
-                assertEquals(putCount, member.node.machine().keyCount());
+                cluster.untilReady(member);
+                assertEquals(putCount, member.machine().keyCount());
             }
         }
     }

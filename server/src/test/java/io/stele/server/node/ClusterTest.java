@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.Role;
 import io.stele.machine.StateCheck;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -21,35 +22,32 @@ import org.junit.jupiter.api.Test;
 final class ClusterTest {
     @Test
     void shouldElectOneLeaderAndReplicate() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
-            for (SimCluster.Member member : cluster.members) {
+            for (Member member : cluster.members) {
                 assertEquals("1", member.getNow("a", false), member.name);
             }
             cluster.until(
                     "ready",
                     () -> cluster.members.stream().allMatch(m -> m.node.status().ready()));
-            assertEquals(
-                    1,
-                    cluster.members.stream().filter(SimCluster.Member::isLeader).count());
+            assertEquals(1, cluster.members.stream().filter(Member::isLeader).count());
         }
     }
 
     /** The leader is elected, but its first entry is never delivered, so it cannot confirm a read. */
     @Test
     void shouldTimeOutAReadOnALeaderThatCannotCommit() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member first = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
             cluster.rounds(100);
             first.kill();
-            List<SimCluster.Member> others =
-                    cluster.members.stream().filter(m -> m != first).toList();
+            List<Member> others = cluster.others(first);
             others.forEach(member -> member.pauseFsync(30_000_000_000L));
             cluster.until(
                     "led", () -> others.stream().anyMatch(m -> m.node.raft().role() == Role.LEADER));
-            SimCluster.Member follower = others.stream()
+            Member follower = others.stream()
                     .filter(m -> m.node.raft().role() != Role.LEADER)
                     .findFirst()
                     .orElseThrow();
@@ -61,8 +59,8 @@ final class ClusterTest {
 
     @Test
     void shouldAcceptWritesAtAnyMember() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member follower = cluster.follower();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member follower = cluster.follower();
             assertEquals("ok", follower.putNow("a", "1"));
             assertEquals("1", cluster.leader().getNow("a", true));
             assertEquals("1", follower.getNow("a", false));
@@ -72,38 +70,31 @@ final class ClusterTest {
 
     @Test
     void shouldFailOverAndLetTheOldLeaderRejoin() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member first = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
-            SimCluster.Member witness = cluster.follower();
+            Member witness = cluster.follower();
             first.kill();
             assertEquals("ok", witness.putNow("a", "1"), "waits for the election");
-            SimCluster.Member second = cluster.leader();
+            Member second = cluster.leader();
             assertNotEquals(first.name, second.name);
             assertEquals("1", second.getNow("a", false));
             for (int i = 0; i < 200; i++) {
                 assertEquals("ok", second.putNow("b" + i, "x".repeat(1000)));
             }
             first.start();
-            cluster.until(
-                    "caught up",
-                    () -> first.node.machine().appliedIndex()
-                            == second.node.machine().appliedIndex());
+            cluster.untilCaughtUp(first, second);
             assertEquals("x".repeat(1000), first.getNow("b199", true));
-            assertEquals(second.node.machine().digestLow(), first.node.machine().digestLow());
+            assertEquals(second.machine().digestLow(), first.machine().digestLow());
         }
     }
 
     @Test
     void shouldAnswerNothingWithoutAQuorum() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
-            for (SimCluster.Member member : cluster.members) {
-                if (member != leader) {
-                    member.kill();
-                }
-            }
+            cluster.others(leader).forEach(Member::kill);
             assertEquals(
                     "etcdserver: request timed out, possibly due to previous leader failure",
                     leader.putNow("a", "2"),
@@ -136,7 +127,7 @@ final class ClusterTest {
         };
         try (SimCluster cluster = new SimCluster(3, storm)) {
             for (int i = 0; i < 100; i++) {
-                SimCluster.Member member = cluster.members.get(i % 3);
+                Member member = cluster.members.get(i % 3);
                 String value = "v" + i;
                 String key = "k" + i % 7;
                 cluster.until("put " + value, () -> member.putNow(key, value).equals("ok"));
@@ -144,14 +135,14 @@ final class ClusterTest {
             cluster.until(
                     "agreed",
                     () -> cluster.members.stream()
-                                    .mapToLong(member -> member.node.machine().appliedIndex())
+                                    .mapToLong(member -> member.machine().appliedIndex())
                                     .distinct()
                                     .count()
                             == 1);
             assertEquals(
                     1,
                     cluster.members.stream()
-                            .mapToLong(member -> member.node.machine().digestLow())
+                            .mapToLong(member -> member.machine().digestLow())
                             .distinct()
                             .count());
         }
@@ -159,25 +150,21 @@ final class ClusterTest {
 
     @Test
     void shouldBringAMemberUpToDateByASnapshot() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member late = cluster.follower();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member late = cluster.follower();
             assertEquals("ok", late.putNow("old", "1"));
             late.kill();
             writeBeyondTheLog(cluster);
-            SimCluster.Member leader = cluster.leader();
+            Member leader = cluster.leader();
             late.start();
-            cluster.until("installed", () -> late.node.machine().installedIndex() > 0);
+            cluster.until("installed", () -> late.machine().installedIndex() > 0);
             assertEquals("ok", leader.putNow("new", "1"));
-            cluster.until(
-                    "caught up",
-                    () -> late.node.machine().appliedIndex()
-                            == leader.node.machine().appliedIndex());
+            cluster.untilCaughtUp(late, leader);
             checkSame(leader, late);
             assertEquals("1", late.getNow("new", true));
             assertEquals("1", late.getNow("old", false));
 
-            late.kill();
-            late.start();
+            late.killAndStart();
             assertEquals("1", late.getNow("new", false));
             checkSame(leader, late);
         }
@@ -187,8 +174,8 @@ final class ClusterTest {
     @Tag("slow")
     void shouldSurviveACrashAtAnyMomentOfASnapshot() {
         for (int cycles = 1; cycles <= 16; cycles++) {
-            try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-                SimCluster.Member late = cluster.follower();
+            try (SimCluster cluster = new SimCluster(3)) {
+                Member late = cluster.follower();
                 assertEquals("ok", late.putNow("old", "1"));
                 late.kill();
                 writeBeyondTheLog(cluster);
@@ -200,11 +187,8 @@ final class ClusterTest {
                 late.kill();
                 late.disk.crash(cycles);
                 late.start();
-                SimCluster.Member leader = cluster.leader();
-                cluster.until(
-                        "caught up",
-                        () -> late.node.machine().appliedIndex()
-                                == leader.node.machine().appliedIndex());
+                Member leader = cluster.leader();
+                cluster.untilCaughtUp(late, leader);
                 checkSame(leader, late);
             }
         }
@@ -212,8 +196,8 @@ final class ClusterTest {
 
     @Test
     void shouldDropTruncatedPeerFrames() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member follower = cluster.follower();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member follower = cluster.follower();
             cluster.garbler = ClusterTest::cutOff;
             assertEquals("etcdserver: request timed out", follower.putNow("a", "1"));
             cluster.garbler = frame -> {};
@@ -233,7 +217,7 @@ final class ClusterTest {
 
     /** Writes so much that a member that missed it needs a snapshot. */
     private static void writeBeyondTheLog(SimCluster cluster) {
-        SimCluster.Member leader = cluster.leader();
+        Member leader = cluster.leader();
         long before = leader.node.log().lastIndex();
         for (int i = 0; leader.node.log().firstIndex() <= before; i++) {
             for (int j = 0; j < 100; j++) {
@@ -245,13 +229,12 @@ final class ClusterTest {
         }
     }
 
-    private static void checkSame(SimCluster.Member a, SimCluster.Member b) {
-        assertEquals(a.node.machine().revision(), b.node.machine().revision());
-        assertEquals(a.node.machine().digestLow(), b.node.machine().digestLow());
-        assertEquals(a.node.machine().digestHigh(), b.node.machine().digestHigh());
-        assertEquals(a.node.machine().keyCount(), b.node.machine().keyCount());
-        assertEquals(
-                a.node.machine().members().members(), b.node.machine().members().members());
-        assertEquals(List.of(), StateCheck.run(b.node.machine()));
+    private static void checkSame(Member a, Member b) {
+        assertEquals(a.machine().revision(), b.machine().revision());
+        assertEquals(a.machine().digestLow(), b.machine().digestLow());
+        assertEquals(a.machine().digestHigh(), b.machine().digestHigh());
+        assertEquals(a.machine().keyCount(), b.machine().keyCount());
+        assertEquals(a.machine().members().members(), b.machine().members().members());
+        assertEquals(List.of(), StateCheck.run(b.machine()));
     }
 }

@@ -190,8 +190,7 @@ final class ContinuousBackupTest {
         backup.awaitBackedUp();
         Member member = cluster.leader();
         Path away = Files.move(backup.directory(), backup.root.resolve("away"));
-        member.kill();
-        member.start();
+        member.killAndStart();
         backup.write("meanwhile", 5);
         cluster.rounds(200);
         assertTrue(backup.status(member).problem().endsWith("does not exist; mount or create it"));
@@ -268,7 +267,7 @@ final class ContinuousBackupTest {
         long clusterId = backup.start(3).leader().node.identity().clusterId();
         backup.write("first", 15);
         backup.awaitBackedUp();
-        long firstDigest = backup.cluster.leader().node.machine().digestLow();
+        long firstDigest = backup.cluster.leader().machine().digestLow();
         Map<Path, Long> firstFiles = sizes();
 
         assertEquals(clusterId, backup.start(3).leader().node.identity().clusterId());
@@ -289,8 +288,8 @@ final class ContinuousBackupTest {
         survivor.kill();
         backup.write("lost", 10);
         backup.awaitBackedUp();
-        long firstDigest = cluster.leader().node.machine().digestLow();
-        cluster.members.stream().filter(member -> member != survivor).forEach(Member::kill);
+        long firstDigest = cluster.leader().machine().digestLow();
+        cluster.others(survivor).forEach(Member::kill);
 
         cluster.forcesNew = true;
         survivor.start();
@@ -348,7 +347,7 @@ final class ContinuousBackupTest {
     }
 
     private void assertRestoresTheLeadersState(History history) {
-        var live = backup.cluster.leader().node.machine();
+        var live = backup.cluster.leader().machine();
         assertNotNull(restore(Target.latest(history), restored -> {
             assertEquals(live.revision(), restored.revision());
             assertEquals(live.digestLow(), restored.digestLow());

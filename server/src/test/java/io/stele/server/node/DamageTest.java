@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.StateCheck;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageCheck;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.WalCheck;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -127,7 +127,7 @@ final class DamageTest {
         });
     }
 
-    private static void loseState(SimCluster.Member member) {
+    private static void loseState(Member member) {
         try (FileStore files = member.disk.mount();
                 Superblock superblock = Superblock.open(files)) {
             superblock.saveStateLost(true);
@@ -137,20 +137,19 @@ final class DamageTest {
     /** A deposed leader's entries reappear if the record that truncated them is damaged. */
     @Test
     void shouldNotMistakeADeposedLeadersEntriesForAppliedOnes() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3)) {
             cluster.expectsFences = true;
-            SimCluster.Member deposed = cluster.leader();
+            Member deposed = cluster.leader();
             assertEquals("ok", deposed.putNow("k1", "first"));
             cluster.rounds(300);
-            List<SimCluster.Member> others =
-                    cluster.members.stream().filter(member -> member != deposed).toList();
-            others.forEach(SimCluster.Member::kill);
+            List<Member> others = cluster.others(deposed);
+            others.forEach(Member::kill);
             for (int i = 0; i < ENTRIES; i++) {
                 deposed.put(i, "lost" + i, "lost-" + i);
             }
             cluster.rounds(20);
             deposed.kill();
-            others.forEach(SimCluster.Member::start);
+            others.forEach(Member::start);
             cluster.leader();
             deposed.start();
             for (int i = 0; i < 3; i++) {
@@ -158,15 +157,14 @@ final class DamageTest {
             }
             cluster.until(
                     "caught up",
-                    () -> deposed.node.machine().appliedIndex()
-                            == cluster.leader().node.machine().appliedIndex());
+                    () -> deposed.machine().appliedIndex()
+                            == cluster.leader().machine().appliedIndex());
             cluster.rounds(6000); // the applied entries are checkpointed
             deposed.kill();
             flip(deposed, firstLog(deposed), indexOf(deposed, "lost-38"));
             deposed.start();
-            long applied = deposed.node.machine().appliedIndex();
-            assertEquals(
-                    deposed.node.machine().appliedTerm(), deposed.node.log().term(applied));
+            long applied = deposed.machine().appliedIndex();
+            assertEquals(deposed.machine().appliedTerm(), deposed.node.log().term(applied));
             assertEquals("ok", cluster.leader().putNow("k1", "new"));
             assertHealed(cluster, deposed);
         }
@@ -184,7 +182,7 @@ final class DamageTest {
     @Test
     void shouldNotStartUnderItsOldIdentityWithoutASuperblock() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member victim = cluster.follower();
+            Member victim = cluster.follower();
             victim.kill();
             for (int copy = 0; copy < Superblock.copyCount(); copy++) {
                 flip(victim, Superblock.NAME, copy * BLOCK + 44);
@@ -198,9 +196,9 @@ final class DamageTest {
     @Test
     void shouldElectNoMemberWhoseLogIsBelowTheVoteFloor() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member damaged = cluster.follower();
-            SimCluster.Member behind = cluster.beside(leader, damaged);
+            Member leader = cluster.leader();
+            Member damaged = cluster.follower();
+            Member behind = cluster.beside(leader, damaged);
             behind.kill();
             for (int i = 0; i < 10; i++) {
                 assertEquals("ok", leader.putNow("late" + i, "late-value-" + i));
@@ -213,8 +211,7 @@ final class DamageTest {
             cluster.rounds(3000);
             assertFalse(damaged.isLeader());
             assertFalse(behind.isLeader());
-            damaged.kill();
-            damaged.start();
+            damaged.killAndStart();
             cluster.rounds(3000);
             assertFalse(behind.isLeader(), "also after another restart");
             leader.start();
@@ -230,9 +227,9 @@ final class DamageTest {
     @Test
     void shouldSetTheVoteFloorBeyondTheHeaderCopiesOfADamagedSegment() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member damaged = cluster.follower();
-            SimCluster.Member behind = cluster.beside(leader, damaged);
+            Member leader = cluster.leader();
+            Member damaged = cluster.follower();
+            Member behind = cluster.beside(leader, damaged);
             cluster.rounds(100);
             damaged.node.log().syncHeaders();
             byte[] headers = damaged.disk.durableBytes("wal.headers");
@@ -257,11 +254,11 @@ final class DamageTest {
     /** The fenced member alone has the longest log, so no leader can be elected unless it leads for a while. */
     @Test
     void shouldLetAFencedMemberLeadUntilAnotherHasItsLog() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3)) {
             cluster.expectsFences = true;
             cluster.follower().kill();
-            SimCluster.Member ahead = cluster.leader();
-            SimCluster.Member behind = cluster.follower();
+            Member ahead = cluster.leader();
+            Member behind = cluster.follower();
             assertEquals("ok", ahead.putNow("a", "1"));
             cluster.rounds(100);
             cluster.garbler = frame -> frame.setMemory(0, frame.capacity(), (byte) 0);
@@ -269,10 +266,7 @@ final class DamageTest {
             cluster.rounds(5);
             ahead.kill();
             cluster.garbler = frame -> {};
-            try (FileStore files = ahead.disk.mount();
-                    Superblock superblock = Superblock.open(files)) {
-                superblock.saveStateLost(true);
-            }
+            loseState(ahead);
             ahead.start();
             cluster.until("the other member leads", behind::isLeader);
             assertEquals("2", behind.getNow("a", false));
@@ -283,8 +277,8 @@ final class DamageTest {
     @Test
     void shouldStopRatherThanSendAnEntryCorruptedAtRunTime() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member behind = cluster.follower();
+            Member leader = cluster.leader();
+            Member behind = cluster.follower();
             behind.kill();
             for (int i = 0; i < ENTRIES; i++) {
                 assertEquals("ok", leader.putNow("late" + i, "late-value-" + i));
@@ -294,8 +288,7 @@ final class DamageTest {
             StorageException found = assertThrows(StorageException.class, () -> cluster.rounds(3000));
             assertEquals(StorageException.Kind.CORRUPT, found.kind());
             assertTrue(found.getMessage().contains("has been damaged since it was written"), found.getMessage());
-            leader.kill();
-            leader.start();
+            leader.killAndStart();
             assertEquals("late-value-2", cluster.leader().getNow("late2", false));
             assertHealed(cluster, leader);
             assertHealed(cluster, behind);
@@ -306,12 +299,12 @@ final class DamageTest {
     @Test
     void shouldAnswerATransactionThatMeetsADamagedPage() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member victim = cluster.follower();
+            Member victim = cluster.follower();
             victim.kill();
             flipEach(victim, "k1");
             victim.start();
             var range = new Request.Range("k", "l", 0, 0, 0, 0, 0, 0, 0, 0, false, false, true);
-            Reply answer = victim.ask(new Request.Txn(List.of(), List.of(range), List.of()));
+            Reply answer = victim.ask(Request.txn(range));
             assertEquals("etcdserver: unhealthy cluster", ((Reply.Refusal) answer).text());
             assertHealed(cluster, victim);
         }
@@ -321,8 +314,8 @@ final class DamageTest {
     @Test
     void shouldClearTheVoteFloorWithoutNewWrites() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member victim = cluster.follower();
+            Member leader = cluster.leader();
+            Member victim = cluster.follower();
             victim.node.store().checkpoint(); // the checkpoint covers the whole log
             victim.kill();
             logs(victim).forEach(victim.disk::lose);
@@ -337,8 +330,8 @@ final class DamageTest {
     @Test
     void shouldStopASoleVoterWithADamagedDisk() {
         for (String file : List.of("pages", "log")) {
-            try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
-                SimCluster.Member alone = cluster.leader();
+            try (SimCluster cluster = new SimCluster(1)) {
+                Member alone = cluster.leader();
                 for (int i = 0; i < ENTRIES; i++) {
                     assertEquals("ok", alone.putNow("k" + i, "value-" + i));
                 }
@@ -355,14 +348,14 @@ final class DamageTest {
     }
 
     private static SimCluster filled() {
-        SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
+        SimCluster cluster = new SimCluster(3);
         cluster.expectsFences = true;
-        SimCluster.Member leader = cluster.leader();
+        Member leader = cluster.leader();
         for (int i = 0; i < ENTRIES; i++) {
             assertEquals("ok", leader.putNow("k" + i, "value-" + i));
         }
         cluster.rounds(300);
-        for (SimCluster.Member member : cluster.members) {
+        for (Member member : cluster.members) {
             member.node.store().checkpoint(); // so that there is data to corrupt
         }
         for (int i = 0; i < ENTRIES; i++) {
@@ -372,14 +365,14 @@ final class DamageTest {
         return cluster;
     }
 
-    private static void healsFrom(Consumer<SimCluster.Member> damage) {
+    private static void healsFrom(Consumer<Member> damage) {
         for (boolean ofLeader : new boolean[] {false, true}) {
             try (SimCluster cluster = filled()) {
-                SimCluster.Member victim = ofLeader ? cluster.leader() : cluster.follower();
+                Member victim = ofLeader ? cluster.leader() : cluster.follower();
                 victim.kill();
                 damage.accept(victim);
                 victim.start();
-                SimCluster.Member leader = cluster.leader();
+                Member leader = cluster.leader();
                 assertEquals("ok", leader.putNow("k1", "new"));
                 assertHealed(cluster, victim);
                 assertEquals("new", victim.getNow("k1", false));
@@ -391,62 +384,61 @@ final class DamageTest {
                 files.close();
                 victim.start();
                 assertFalse(victim.node.isFenced());
-                cluster.until("serves", () -> victim.node.status().ready());
+                cluster.untilReady(victim);
             }
         }
     }
 
-    private static void assertHealed(SimCluster cluster, SimCluster.Member healed) {
-        SimCluster.Member leader = cluster.leader();
+    private static void assertHealed(SimCluster cluster, Member healed) {
+        Member leader = cluster.leader();
         cluster.until(
                 "healed",
                 () -> !healed.node.isFenced()
                         && !healed.node.raft().hasVoteFloor()
-                        && healed.node.machine().appliedIndex()
-                                == leader.node.machine().appliedIndex());
+                        && healed.machine().appliedIndex() == leader.machine().appliedIndex());
         healed.getNow("k1", true); // finds damage that no request has hit yet
         cluster.until("sound", () -> !healed.node.isFenced());
-        assertEquals(leader.node.machine().digestLow(), healed.node.machine().digestLow());
-        assertEquals(List.of(), StateCheck.run(healed.node.machine()));
+        assertEquals(leader.machine().digestLow(), healed.machine().digestLow());
+        assertEquals(List.of(), StateCheck.run(healed.machine()));
     }
 
-    private static void assertRefused(SimCluster.Member member, String text) {
+    private static void assertRefused(Member member, String text) {
         StorageException refused = assertThrows(StorageException.class, member::start);
         assertEquals(StorageException.Kind.CORRUPT, refused.kind());
         assertTrue(refused.getMessage().contains(text), refused.getMessage());
         member.node = null;
     }
 
-    private static void flipRoots(SimCluster.Member member) {
+    private static void flipRoots(Member member) {
         for (int at = 0; at < ROOTS_LENGTH; at += BLOCK) {
             flip(member, "pages", at + 40);
         }
     }
 
-    private static void flip(SimCluster.Member member, String file, int at) {
+    private static void flip(Member member, String file, int at) {
         member.disk.flipBit(file, at, 3);
     }
 
     /** Corrupts every page that contains this text. */
-    private static void flipEach(SimCluster.Member member, String text) {
+    private static void flipEach(Member member, String text) {
         String pages = new String(member.disk.bytes("pages"), StandardCharsets.ISO_8859_1);
         for (int at = pages.indexOf(text, ROOTS_LENGTH); at >= 0; at = pages.indexOf(text, (at / BLOCK + 1) * BLOCK)) {
             flip(member, "pages", at);
         }
     }
 
-    private static List<String> logs(SimCluster.Member member) {
+    private static List<String> logs(Member member) {
         return member.disk.names().stream()
                 .filter(name -> name.startsWith("wal-"))
                 .toList();
     }
 
-    private static String firstLog(SimCluster.Member member) {
+    private static String firstLog(Member member) {
         List<String> logs = logs(member);
         return logs.get(0);
     }
 
-    private static int indexOf(SimCluster.Member member, String text) {
+    private static int indexOf(Member member, String text) {
         byte[] log = member.disk.bytes(firstLog(member));
         int at = new String(log, StandardCharsets.ISO_8859_1).indexOf(text);
         assertTrue(at > 0, text);

@@ -3,6 +3,7 @@ package io.stele.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
@@ -23,15 +24,15 @@ final class DeadLeaderTest {
         };
         try (SimCluster cluster = new SimCluster(3, networkFaults)) {
             for (int kill = 0; kill < 10; kill++) {
-                SimCluster.Member leader = cluster.leader();
+                Member leader = cluster.leader();
                 assertEquals("ok", cluster.follower().putNow("k" + kill, "v"));
                 leader.kill();
                 long killedNs = cluster.nowNs;
-                SimCluster.Member successor = cluster.leader();
+                Member successor = cluster.leader();
                 long gapMs = (cluster.nowNs - killedNs) / 1_000_000;
                 assertTrue(gapMs < ELECTION_TIMEOUT_MS, "no leader for " + gapMs + " ms");
                 leader.start();
-                cluster.until("back", () -> leader.node.status().ready());
+                cluster.untilReady(leader);
                 assertEquals("v", successor.getNow("k" + kill, false));
             }
         }
@@ -46,7 +47,7 @@ final class DeadLeaderTest {
             }
         };
         try (SimCluster cluster = new SimCluster(3, networkFaults)) {
-            SimCluster.Member leader = cluster.leader();
+            Member leader = cluster.leader();
             long term = leader.node.raft().term();
             cluster.rounds(5_000);
             assertTrue(leader.isLeader());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
@@ -16,37 +17,37 @@ import org.junit.jupiter.api.Test;
 final class ExactlyOnceTest {
     @Test
     void shouldReplayTheReplyAfterTheLeaderWasKilled() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member first = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member first = cluster.leader();
             Request put = new Request.Once(open(first), 1, Request.put("a", "1"));
             Reply reply = first.ask(put);
             first.kill();
-            SimCluster.Member second = cluster.leader();
+            Member second = cluster.leader();
             assertEquals(reply, second.ask(put));
             assertEquals(reply, cluster.follower().ask(put));
             first.start();
             assertEquals(reply, first.ask(put));
-            assertEquals(2, second.node.machine().revision());
+            assertEquals(2, second.machine().revision());
         }
     }
 
     @Test
     void shouldReplayTheReplyAfterAllMembersWereKilled() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3)) {
             Request delete = new Request.Once(open(cluster.leader()), 7, new Request.DeleteRange("a", "", true));
             cluster.leader().ask(Request.put("a", "1"));
             Reply reply = cluster.follower().ask(delete);
-            cluster.members.forEach(SimCluster.Member::kill);
-            cluster.members.forEach(SimCluster.Member::start);
+            cluster.members.forEach(Member::kill);
+            cluster.members.forEach(Member::start);
             assertEquals(reply, cluster.leader().ask(delete));
         }
     }
 
     @Test
     void shouldReplayTheReplyFromASnapshot() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member late = cluster.follower();
-            SimCluster.Member leader = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member late = cluster.follower();
+            Member leader = cluster.leader();
             late.kill();
             Request put = new Request.Once(open(leader), 1, new Request.Put("a", "1", 0, true, false, false));
             Reply reply = leader.ask(put);
@@ -55,14 +56,11 @@ final class ExactlyOnceTest {
                 leader.ask(Request.put("k" + i % 20, "x".repeat(20_000)));
             }
             late.start();
-            cluster.until("installed", () -> late.node.machine().installedIndex() > 0);
-            cluster.until(
-                    "caught up",
-                    () -> late.node.machine().appliedIndex()
-                            == leader.node.machine().appliedIndex());
+            cluster.until("installed", () -> late.machine().installedIndex() > 0);
+            cluster.untilCaughtUp(late, leader);
             assertEquals("ok", leader.moveLeader(late.id()));
             assertEquals(reply, late.ask(put));
-            assertEquals(leader.node.machine().digestLow(), late.node.machine().digestLow());
+            assertEquals(leader.machine().digestLow(), late.machine().digestLow());
         }
     }
 
@@ -86,7 +84,7 @@ final class ExactlyOnceTest {
             int uncertain = 0;
             for (int i = 1; i <= 100; i++) {
                 if (i % 10 == 0) {
-                    SimCluster.Member killed = cluster.leader();
+                    Member killed = cluster.leader();
                     killed.kill();
                     cluster.rounds(random.nextInt(100));
                     killed.start();
@@ -113,7 +111,7 @@ final class ExactlyOnceTest {
         return reply instanceof Reply.Refusal refusal && refusal.code() == ErrorCode.UNAVAILABLE.value();
     }
 
-    private static long open(SimCluster.Member member) {
+    private static long open(Member member) {
         return assertInstanceOf(Reply.OpenSession.class, member.ask(new Request.OpenSession(1)))
                 .id();
     }

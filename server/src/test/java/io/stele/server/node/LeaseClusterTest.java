@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.LeaseRecord;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.LeaseGrantReplyDecoder;
@@ -17,13 +18,12 @@ import io.stele.transport.codec.LeaseKeepAliveReplyDecoder;
 import io.stele.transport.codec.LeaseRevokeReplyDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Lease expiry on one leader, across leader changes and across pauses. A round is a millisecond. */
@@ -33,28 +33,25 @@ class LeaseClusterTest {
     private final RequestCodec codec = new RequestCodec();
     private final MutableDirectBuffer buffer = codec.buffer();
     private final MessageHeaderDecoder replyHeader = new MessageHeaderDecoder();
-    private SimCluster cluster;
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private SimCluster cluster;
 
     @Test
     void shouldExpireALeaseWithItsKeysOnTimeAndNotBefore() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         grant(node, 7, 2);
         put(node, "a", 7);
         put(node, "b", 7);
         cluster.rounds(1950);
         assertEquals("v", node.getNow("a", false));
-        long revision = node.node.machine().revision();
+        long revision = node.machine().revision();
         cluster.rounds(200);
         assertEquals("none", node.getNow("a", false));
         assertEquals("none", node.getNow("b", false));
-        assertEquals(revision + 1, node.node.machine().revision(), "all its keys in one revision");
-        assertEquals(0, node.node.machine().leases().count());
+        assertEquals(revision + 1, node.machine().revision(), "all its keys in one revision");
+        assertEquals(0, node.machine().leases().count());
         assertEquals(0, keepAlive(node, 7));
         assertEquals(-1, timeToLive(node, 7));
     }
@@ -62,7 +59,7 @@ class LeaseClusterTest {
     @Test
     void shouldKeepALeaseAliveThroughAnyMember() {
         start(3);
-        SimCluster.Member follower = cluster.follower();
+        Member follower = cluster.follower();
         grant(follower, 7, 2);
         for (int i = 0; i < 10; i++) {
             cluster.rounds(1500);
@@ -78,7 +75,7 @@ class LeaseClusterTest {
     @Test
     void shouldReplyLikeEtcdForAnUnknownLease() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         assertEquals(0, keepAlive(node, 99));
         assertEquals(-1, timeToLive(node, 99));
         assertEquals("etcdserver: requested lease not found", revoke(node, 99));
@@ -92,7 +89,7 @@ class LeaseClusterTest {
     @Test
     void shouldListLeasesInExpiryOrder() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         grant(node, 3, 10);
         grant(node, 1, 30);
         grant(node, 2, 12);
@@ -102,9 +99,9 @@ class LeaseClusterTest {
         assertEquals(List.of(2L, 3L, 1L), list(node));
     }
 
-    private List<Long> list(SimCluster.Member at) {
+    private List<Long> list(Member at) {
         at.send(buffer, codec.leases().withId(5));
-        UnsafeBuffer reply = receive(at);
+        UnsafeBuffer reply = at.answerFrame();
         MessageSequence sequence = new MessageSequence().wrap(reply, 0, reply.capacity());
         List<Long> ids = new ArrayList<>();
         sequence.next();
@@ -119,11 +116,11 @@ class LeaseClusterTest {
     @Test
     void shouldGiveALeaseMoreTimeNotLessWhenTheLeaderChanges() {
         start(3);
-        SimCluster.Member first = cluster.leader();
+        Member first = cluster.leader();
         grant(first, 7, 2);
         cluster.rounds(1900);
         first.kill();
-        SimCluster.Member second = cluster.leader();
+        Member second = cluster.leader();
         cluster.rounds(1990);
         assertTrue(timeToLive(second, 7) >= 0);
         cluster.rounds(300);
@@ -133,7 +130,7 @@ class LeaseClusterTest {
     @Test
     void shouldNotExpireALeaseWhoseRenewalWaitsDuringALeaderPause() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         grant(node, 7, 2);
         cluster.rounds(1900);
         cluster.nowNs += 30_000_000_000L; // a pause: the renewal waits in the socket
@@ -150,7 +147,7 @@ class LeaseClusterTest {
     @Test
     void shouldNotChargeALeaseForTheTimeBeforeItsGrant() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         node.stop();
         cluster.electionTimeoutMs = 1000;
         cluster.allowsInlineFsync = true;
@@ -160,16 +157,16 @@ class LeaseClusterTest {
         cluster.nowNs += 450_000_000L; // too short to be a pause
         assertEquals("3", grant(node, 7, 3));
         cluster.rounds(2990);
-        assertEquals(1, node.node.machine().leases().count());
+        assertEquals(1, node.machine().leases().count());
         cluster.rounds(200);
-        assertEquals(0, node.node.machine().leases().count());
+        assertEquals(0, node.machine().leases().count());
     }
 
     @Test
     void shouldRenewNothingOnALeaderThatWasReplacedDuringAPause() {
         start(3);
-        SimCluster.Member old = cluster.leader();
-        SimCluster.Member other = cluster.follower();
+        Member old = cluster.leader();
+        Member other = cluster.follower();
         grant(old, 7, 2);
         sendKeepAlive(old, 7);
         asleep(old, 400);
@@ -179,10 +176,10 @@ class LeaseClusterTest {
         assertTrue(timeToLive(other, 7) >= 0);
     }
 
-    private void asleep(SimCluster.Member sleeper, int rounds) {
+    private void asleep(Member sleeper, int rounds) {
         for (int i = 0; i < rounds; i++) {
             cluster.nowNs += 1_000_000;
-            cluster.members.stream().filter(member -> member != sleeper).forEach(SimCluster.Member::round);
+            cluster.others(sleeper).forEach(Member::round);
         }
     }
 
@@ -190,7 +187,7 @@ class LeaseClusterTest {
     @Test
     void shouldExpireLeasesBetweenConsecutiveLongEntries() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         grant(node, 7, 2);
         node.removalNs = 5_000_000;
         for (int i = 0; i < 150; i++) {
@@ -200,22 +197,21 @@ class LeaseClusterTest {
             deleteAll(node);
         }
         node.removalNs = 0;
-        assertEquals(0, node.node.machine().leases().count());
+        assertEquals(0, node.machine().leases().count());
     }
 
-    private void deleteAll(SimCluster.Member at) {
+    private void deleteAll(Member at) {
         assertEquals("ok", at.sendNow(buffer, codec.encode(Request.deleteRange("a", "b"), 6)));
     }
 
     @Test
     void shouldKeepLeasesOverARestart() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         grant(node, 7, 3);
         put(node, "a", 7);
         cluster.rounds(1000);
-        node.kill();
-        node.start();
+        node.killAndStart();
         node = cluster.leader();
         assertEquals(3, timeToLive(node, 7));
         cluster.rounds(3300);
@@ -225,7 +221,7 @@ class LeaseClusterTest {
     @Test
     void shouldCheckpointTheRemainingTtlOfALongLeaseForTheNextLeader() {
         start(3);
-        SimCluster.Member first = cluster.leader();
+        Member first = cluster.leader();
         grant(first, 7, 600);
         grant(first, 8, 600);
         skip(301);
@@ -234,7 +230,7 @@ class LeaseClusterTest {
         assertEquals(600, keepAlive(first, 8));
         assertEquals(600, remaining(first, 8), "the renewal is in the log before it is answered");
         first.kill();
-        SimCluster.Member second = cluster.leader();
+        Member second = cluster.leader();
         long left = timeToLive(second, 7);
         assertTrue(left >= 298 && left <= 300, "left: " + left);
         assertEquals(600, timeToLive(second, 8));
@@ -248,21 +244,20 @@ class LeaseClusterTest {
         }
     }
 
-    private static long remaining(SimCluster.Member member, long leaseId) {
+    private static long remaining(Member member, long leaseId) {
         LeaseRecord record = new LeaseRecord();
-        return member.node.machine().leases().find(leaseId, record) ? record.remaining() : -1;
+        return member.machine().leases().find(leaseId, record) ? record.remaining() : -1;
     }
 
     @Test
     void shouldKeepServingWhileManyLeasesExpireTogether() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         for (int i = 1; i <= 2000; i++) {
             grant(node, i, 4);
         }
         long grantedAt = cluster.nowNs;
-        cluster.until(
-                "all leases have expired", () -> node.node.machine().leases().count() == 0);
+        cluster.until("all leases have expired", () -> node.machine().leases().count() == 0);
         assertTrue(
                 cluster.nowNs - grantedAt < 4_500_000_000L, "took " + (cluster.nowNs - grantedAt) / 1_000_000 + " ms");
         assertEquals("ok", node.putNow("k", "v"));
@@ -271,19 +266,16 @@ class LeaseClusterTest {
     @Test
     void shouldHoldAKeepAliveUntilAProposedExpiryIsDecided() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         grant(node, 7, 4);
         cluster.rounds(3500); // lets the start-up writes finish
-        long proposed = node.node.raft().lastIndex() + 1;
-        while (node.node.raft().lastIndex() < proposed) {
-            step(node); // without an fsync: the expiry is proposed and not committed
-        }
+        proposeExpiry(node);
         sendKeepAlive(node, 7);
         for (int i = 0; i < 1000; i++) {
             step(node);
         }
         assertNull(node.receiveFrame());
-        assertEquals(1, node.node.machine().leases().count());
+        assertEquals(1, node.machine().leases().count());
         assertEquals(0, receiveKeepAlive(node));
     }
 
@@ -291,13 +283,10 @@ class LeaseClusterTest {
     @Test
     void shouldTimeOutAKeepAliveThatWaitsForAnExpiry() {
         start(1);
-        SimCluster.Member node = cluster.leader();
+        Member node = cluster.leader();
         grant(node, 7, 4);
         cluster.rounds(3500);
-        long proposed = node.node.raft().lastIndex() + 1;
-        while (node.node.raft().lastIndex() < proposed) {
-            step(node);
-        }
+        proposeExpiry(node);
         sendKeepAlive(node, 7);
         for (int i = 0; i < 8000; i++) {
             step(node);
@@ -312,29 +301,29 @@ class LeaseClusterTest {
     void shouldInstallASnapshotWhenTheLeasesAreUnreadable() {
         start(3);
         cluster.expectsFences = true;
-        SimCluster.Member leader = cluster.leader();
+        Member leader = cluster.leader();
         int count = 2000;
         for (int i = 1; i <= count; i++) {
             grant(leader, i, ODD_TTL);
         }
         cluster.rounds(300);
-        SimCluster.Member victim = cluster.follower();
+        Member victim = cluster.follower();
         victim.node.store().checkpoint();
         victim.kill();
         damageLeases(victim);
         victim.start();
-        cluster.until("caught up", () -> victim.node.status().ready());
+        cluster.untilReady(victim);
         for (int i = 0; !victim.node.isFenced(); i++) {
             assertTrue(i < 20, "the member never became the leader");
             cluster.leader().moveLeader(victim.id());
             cluster.rounds(10);
         }
         cluster.until("healed", () -> !victim.node.isFenced());
-        assertEquals(count, victim.node.machine().leases().count());
+        assertEquals(count, victim.machine().leases().count());
         assertEquals("ok", cluster.leader().putNow("a", "1"));
     }
 
-    private static void damageLeases(SimCluster.Member member) {
+    private static void damageLeases(Member member) {
         UnsafeBuffer pages = new UnsafeBuffer(member.disk.bytes("pages"));
         int blockLength = 4096;
         for (int block = 4 * blockLength; block + blockLength <= pages.capacity(); block += blockLength) {
@@ -347,18 +336,26 @@ class LeaseClusterTest {
         }
     }
 
-    private void step(SimCluster.Member member) {
+    /** Runs the leader without an fsync, until the expiry is proposed and not committed. */
+    private void proposeExpiry(Member leader) {
+        long proposed = leader.node.raft().lastIndex() + 1;
+        while (leader.node.raft().lastIndex() < proposed) {
+            step(leader);
+        }
+    }
+
+    private void step(Member member) {
         cluster.nowNs += 1_000_000;
         member.node.nodeAgent().doWork();
     }
 
     private void start(int count) {
-        cluster = new SimCluster(count, SimPeerFaults.FAIR);
+        cluster = new SimCluster(count);
         cluster.leader();
     }
 
     /** The time to live that was granted, or the error. */
-    private String grant(SimCluster.Member member, long leaseId, long ttl) {
+    private String grant(Member member, long leaseId, long ttl) {
         UnsafeBuffer reply = ask(member, codec.leaseGrant(leaseId, ttl).withId(1));
         return isError(reply)
                 ? error(reply)
@@ -367,7 +364,7 @@ class LeaseClusterTest {
                         .ttl());
     }
 
-    private String revoke(SimCluster.Member member, long leaseId) {
+    private String revoke(Member member, long leaseId) {
         UnsafeBuffer reply = ask(member, codec.leaseRevoke(leaseId).withId(1));
         return isError(reply)
                 ? error(reply)
@@ -376,43 +373,37 @@ class LeaseClusterTest {
                         .revision());
     }
 
-    private long keepAlive(SimCluster.Member member, long leaseId) {
+    private long keepAlive(Member member, long leaseId) {
         sendKeepAlive(member, leaseId);
         return receiveKeepAlive(member);
     }
 
-    private void sendKeepAlive(SimCluster.Member member, long leaseId) {
+    private void sendKeepAlive(Member member, long leaseId) {
         member.send(buffer, codec.leaseKeepAlive(leaseId).withId(1));
     }
 
-    private long receiveKeepAlive(SimCluster.Member member) {
-        UnsafeBuffer reply = receive(member);
+    private long receiveKeepAlive(Member member) {
+        UnsafeBuffer reply = member.answerFrame();
         assertFalse(isError(reply), () -> error(reply));
         return new LeaseKeepAliveReplyDecoder()
                 .wrapAndApplyHeader(reply, 0, replyHeader)
                 .ttl();
     }
 
-    private long timeToLive(SimCluster.Member member, long leaseId) {
+    private long timeToLive(Member member, long leaseId) {
         UnsafeBuffer reply = ask(member, codec.leaseTimeToLive(leaseId, false).withId(1));
         return new LeaseTimeToLiveReplyDecoder()
                 .wrapAndApplyHeader(reply, 0, replyHeader)
                 .ttl();
     }
 
-    private void put(SimCluster.Member member, String key, long leaseId) {
+    private void put(Member member, String key, long leaseId) {
         assertFalse(isError(ask(member, codec.encode(Request.put(key, "v", leaseId), 1))));
     }
 
-    private UnsafeBuffer ask(SimCluster.Member member, int length) {
+    private UnsafeBuffer ask(Member member, int length) {
         member.send(buffer, length);
-        return receive(member);
-    }
-
-    private UnsafeBuffer receive(SimCluster.Member member) {
-        byte[][] frame = new byte[1][];
-        cluster.until("answered by " + member.name, () -> (frame[0] = member.receiveFrame()) != null);
-        return new UnsafeBuffer(frame[0]);
+        return member.answerFrame();
     }
 
     private boolean isError(UnsafeBuffer reply) {

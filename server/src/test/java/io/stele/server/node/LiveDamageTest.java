@@ -9,12 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.StateCheck;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A byte of the page file changes under a running member, which must not serve it. */
@@ -25,93 +26,87 @@ final class LiveDamageTest {
 
     private final Random random = new Random(1);
 
+    @AutoClose
+    private SimCluster cluster;
+
     @Test
     void shouldRefuseReadsOfDamageAndRepairFromPeers() {
         Request.Compare compare = new Request.Compare(KEY, "", COMPARE_VALUE, 0, 0, VALUE);
-        try (SimCluster cluster = filled(3)) {
-            for (Request read : List.of(
-                    Request.get(KEY),
-                    Request.range("a", "b"),
-                    Request.rangeAt(KEY, "", 2),
-                    new Request.Txn(List.of(compare), List.of(), List.of()))) {
-                assertEquals("ok", cluster.leader().putNow(KEY, VALUE));
-                SimCluster.Member victim = random.nextBoolean() ? cluster.leader() : cluster.follower();
-                damage(victim);
-                assertInstanceOf(Reply.Refusal.class, victim.ask(read), read.toString());
-                assertRepaired(cluster, victim);
-            }
+        startFilled(3);
+        for (Request read : List.of(
+                Request.get(KEY),
+                Request.range("a", "b"),
+                Request.rangeAt(KEY, "", 2),
+                new Request.Txn(List.of(compare), List.of(), List.of()))) {
+            assertEquals("ok", cluster.leader().putNow(KEY, VALUE));
+            Member victim = random.nextBoolean() ? cluster.leader() : cluster.follower();
+            damage(victim);
+            assertInstanceOf(Reply.Refusal.class, victim.ask(read), read.toString());
+            assertRepaired(victim);
         }
     }
 
     @Test
     void shouldNeitherReturnNorCopyDamageInAWrite() {
-        try (SimCluster cluster = filled(3)) {
-            for (Request write : List.of(
-                    new Request.Put(KEY, VALUE, 0, true, false, false),
-                    new Request.Put(KEY, "", 0, false, true, false))) {
-                SimCluster.Member victim = cluster.leader();
-                damage(victim);
-                assertInstanceOf(Reply.Refusal.class, victim.ask(write), write.toString());
-                assertRepaired(cluster, victim);
-            }
+        startFilled(3);
+        for (Request write : List.of(
+                new Request.Put(KEY, VALUE, 0, true, false, false), new Request.Put(KEY, "", 0, false, true, false))) {
+            Member victim = cluster.leader();
+            damage(victim);
+            assertInstanceOf(Reply.Refusal.class, victim.ask(write), write.toString());
+            assertRepaired(victim);
         }
     }
 
     @Test
     void shouldFindUnreadDamageByScrubbing() {
-        try (SimCluster cluster = filled(3)) {
-            SimCluster.Member victim = cluster.follower();
-            assertEquals(VALUE, victim.getNow(KEY, false));
-            cluster.until(
-                    "no checkpoint in progress",
-                    () -> victim.node.store().durableEpoch()
-                            == victim.node.store().epoch() - 1);
-            victim.node.store().checkpoint();
-            damage(victim);
-            cluster.until("fenced", victim.node::isFenced);
-            assertRepaired(cluster, victim);
-        }
+        startFilled(3);
+        Member victim = cluster.follower();
+        assertEquals(VALUE, victim.getNow(KEY, false));
+        cluster.until(
+                "no checkpoint in progress",
+                () -> victim.node.store().durableEpoch() == victim.node.store().epoch() - 1);
+        victim.node.store().checkpoint();
+        damage(victim);
+        cluster.until("fenced", victim.node::isFenced);
+        assertRepaired(victim);
     }
 
     @Test
     void shouldNotFinishASnapshotThatMeetsDamage() {
-        try (SimCluster cluster = filled(3)) {
-            SimCluster.Member victim = cluster.leader();
-            assertEquals("ok", victim.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
-            long learnerId = victim.idOf("m4");
-            damage(victim);
-            SimCluster.Member learner = cluster.join("m4", learnerId);
-            cluster.until("fenced", victim.node::isFenced);
-            assertEquals(0, learner.node.machine().appliedIndex());
+        startFilled(3);
+        Member victim = cluster.leader();
+        assertEquals("ok", victim.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        long learnerId = victim.idOf("m4");
+        damage(victim);
+        Member learner = cluster.join("m4", learnerId);
+        cluster.until("fenced", victim.node::isFenced);
+        assertEquals(0, learner.machine().appliedIndex());
 
-            cluster.until("a state", () -> learner.node.machine().appliedIndex() > 0 && !victim.node.isFenced());
-            assertEquals(VALUE, learner.getNow(KEY, true));
-            assertEquals(List.of(), StateCheck.run(learner.node.machine()));
-        }
+        cluster.until("a state", () -> learner.machine().appliedIndex() > 0 && !victim.node.isFenced());
+        assertEquals(VALUE, learner.getNow(KEY, true));
+        assertEquals(List.of(), StateCheck.run(learner.machine()));
     }
 
     @Test
     void shouldStopASoleVoterAndReplayTheUndamagedLog() {
-        try (SimCluster cluster = filled(1)) {
-            SimCluster.Member alone = cluster.leader();
-            damage(alone);
-            StorageException failure = assertThrows(StorageException.class, () -> alone.getNow(KEY, false));
-            assertEquals(StorageException.Kind.CORRUPT, failure.kind());
-            alone.kill();
-            alone.start();
-            assertEquals(VALUE, cluster.leader().getNow(KEY, false));
-        }
+        startFilled(1);
+        Member alone = cluster.leader();
+        damage(alone);
+        StorageException failure = assertThrows(StorageException.class, () -> alone.getNow(KEY, false));
+        assertEquals(StorageException.Kind.CORRUPT, failure.kind());
+        alone.killAndStart();
+        assertEquals(VALUE, cluster.leader().getNow(KEY, false));
     }
 
-    private static SimCluster filled(int memberCount) {
-        SimCluster cluster = new SimCluster(memberCount, SimPeerFaults.FAIR);
+    private void startFilled(int memberCount) {
+        cluster = new SimCluster(memberCount);
         cluster.expectsFences = true;
         assertEquals("ok", cluster.leader().putNow(KEY, VALUE));
-        return cluster;
     }
 
     /** Flips a bit in the key or value of every version, after the member has served the key. */
-    private void damage(SimCluster.Member member) {
+    private void damage(Member member) {
         assertEquals(VALUE, member.getNow(KEY, false));
         String pages = new String(member.disk.bytes("pages"), StandardCharsets.ISO_8859_1);
         String version = KEY + VALUE;
@@ -121,12 +116,12 @@ final class LiveDamageTest {
         }
     }
 
-    private static void assertRepaired(SimCluster cluster, SimCluster.Member victim) {
+    private void assertRepaired(Member victim) {
         cluster.until("repaired", () -> !victim.node.isFenced());
-        for (SimCluster.Member member : cluster.members) {
+        for (Member member : cluster.members) {
             assertEquals(VALUE, member.getNow(KEY, false));
             assertFalse(member.node.isFenced());
-            assertEquals(List.of(), StateCheck.run(member.node.machine()));
+            assertEquals(List.of(), StateCheck.run(member.machine()));
         }
     }
 }

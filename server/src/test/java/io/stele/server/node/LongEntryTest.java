@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -25,7 +25,7 @@ final class LongEntryTest {
     @Test
     void shouldKeepLeadershipWhileDeletingManyKeys() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member leader = cluster.leader();
+            Member leader = cluster.leader();
             long term = leader.node.raft().term();
             leader.removalNs = REMOVAL_NS;
             assertEquals("ok", deleteAll(leader));
@@ -39,10 +39,10 @@ final class LongEntryTest {
     @Test
     void shouldKeepLeadershipWhileTheOnlyReachableFollowerDeletesManyKeys() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member leader = cluster.leader();
+            Member leader = cluster.leader();
             long term = leader.node.raft().term();
             cluster.follower().kill();
-            SimCluster.Member slow = cluster.follower();
+            Member slow = cluster.follower();
             slow.removalNs = REMOVAL_NS;
             assertEquals("ok", deleteAll(leader));
             assertEquals("none", slow.getNow("k1", false));
@@ -56,17 +56,16 @@ final class LongEntryTest {
     @Test
     void shouldSendAConsistentSnapshotToAMemberThatJoinsDuringADeletion() {
         try (SimCluster cluster = filled()) {
-            SimCluster.Member leader = cluster.leader();
+            Member leader = cluster.leader();
             assertEquals("ok", leader.change(MemberRequests.ADD, 0, "http://m4:2380"));
             int[] refused = new int[1];
             cluster.garbler = frame -> refused[0] += isRefusal(frame) ? 1 : 0;
-            SimCluster.Member joined = cluster.join("m4", leader.idOf("m4"));
+            Member joined = cluster.join("m4", leader.idOf("m4"));
             joined.pausedUntilNs = cluster.nowNs + 100 * REMOVAL_NS;
             leader.removalNs = REMOVAL_NS;
             assertEquals("ok", deleteAll(leader));
             leader.removalNs = 0;
-            cluster.until(
-                    "the snapshot is installed", () -> joined.node.status().ready());
+            cluster.untilReady(joined);
             assertEquals("none", joined.getNow("k1", false));
             assertEquals(0, refused[0]);
         }
@@ -79,8 +78,8 @@ final class LongEntryTest {
     }
 
     private static SimCluster filled() {
-        SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
-        SimCluster.Member leader = cluster.leader();
+        SimCluster cluster = new SimCluster(3);
+        Member leader = cluster.leader();
         for (int i = 0; i < KEYS; i++) {
             leader.put(i, "k" + i, "v");
             if (i % 100 == 99) {
@@ -93,7 +92,7 @@ final class LongEntryTest {
         return cluster;
     }
 
-    private static String deleteAll(SimCluster.Member member) {
+    private static String deleteAll(Member member) {
         RequestCodec codec = new RequestCodec();
         return member.sendNow(codec.buffer(), codec.encode(Request.deleteRange("k", "l"), KEYS + 1));
     }
@@ -101,11 +100,11 @@ final class LongEntryTest {
     /** Otherwise no member would serve any request for minutes. */
     @Test
     void shouldRefuseComparisonsThatLookAtAllKeysThousandsOfTimes() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1)) {
             cluster.leader().kill();
             cluster.maxRequestBytes = 1536 * 1024;
             cluster.members.get(0).start();
-            SimCluster.Member member = cluster.leader();
+            Member member = cluster.leader();
             for (int i = 0; i < 2_000; i++) {
                 assertEquals("ok", member.putNow("k" + i, "v"));
             }

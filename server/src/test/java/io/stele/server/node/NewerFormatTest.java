@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.server.check.DirectoryCheck;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -38,7 +39,7 @@ class NewerFormatTest {
     })
     void shouldStopWithBothVersionsAndChangeNothing(String prefix, int versionAt, int crcAt, int supported) {
         try (SimCluster cluster = new SimCluster(3, new SimPeerFaults() {})) {
-            SimCluster.Member member = cluster.leader();
+            Member member = cluster.leader();
             for (int i = 0; i < 10; i++) {
                 assertEquals("ok", member.putNow("key", "v".repeat(10_000)));
             }
@@ -71,7 +72,7 @@ class NewerFormatTest {
         return disk.names().stream().filter(name -> name.startsWith(prefix)).toList();
     }
 
-    private static void assertRefused(SimCluster.Member member, int supported) {
+    private static void assertRefused(Member member, int supported) {
         SimDisk before = member.disk.copy();
         String message =
                 assertThrows(UnsupportedVersionException.class, member::start).getMessage();

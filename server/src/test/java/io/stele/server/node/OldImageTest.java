@@ -7,24 +7,29 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A member that starts from an old copy of its data directory, or an empty one, has lost votes and entries. */
 final class OldImageTest {
+
+    @AutoClose
+    private SimCluster cluster;
+
     @Test
     void shouldElectNoMemberThatLacksEntriesARestoredMemberHadAcknowledged() {
-        electNoShorterLog((cluster, restored) -> {
+        electNoShorterLog(restored -> {
             restored.kill();
             Map<String, byte[]> image = copy(restored);
             restored.start();
-            cluster.until("ready", () -> restored.node.status().ready());
+            cluster.untilReady(restored);
             cluster.rounds(200);
             return image;
         });
@@ -33,7 +38,7 @@ final class OldImageTest {
     /** Like a VM backup. */
     @Test
     void shouldDetectAnImageTakenWhileTheMemberRan() {
-        electNoShorterLog((cluster, restored) -> {
+        electNoShorterLog(restored -> {
             cluster.rounds(200);
             Map<String, byte[]> image = copy(restored);
             cluster.rounds(62_000);
@@ -41,122 +46,110 @@ final class OldImageTest {
         });
     }
 
-    private static void electNoShorterLog(BiFunction<SimCluster, SimCluster.Member, Map<String, byte[]>> imaging) {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            assertEquals("ok", leader.putNow("a", "1"));
-            List<SimCluster.Member> followers =
-                    cluster.members.stream().filter(m -> m != leader).toList();
-            SimCluster.Member restored = followers.get(0);
-            SimCluster.Member behind = followers.get(1);
-            Map<String, byte[]> image = imaging.apply(cluster, restored);
-            behind.kill();
-            for (int i = 0; i < 10; i++) {
-                assertEquals("ok", leader.putNow("b" + i, "" + i));
-            }
-            leader.kill();
-            restored.kill();
-            restore(restored, image);
-            behind.start();
-            restored.start();
-            cluster.rounds(3000);
-            assertFalse(behind.isLeader());
-            assertFalse(restored.isLeader());
-            assertTrue(restored.node.raft().hasVoteFloor());
-            restored.kill();
-            restored.start();
-            cluster.rounds(3000);
-            assertFalse(behind.isLeader(), "also after another restart");
-            leader.start();
-            assertEquals("9", cluster.leader().getNow("b9", false));
-            cluster.until("whole", () -> !restored.node.raft().hasVoteFloor());
-            leader.kill();
-            assertNotSame(leader, cluster.leader());
-            assertEquals("8", cluster.leader().getNow("b8", false));
+    private void electNoShorterLog(Function<Member, Map<String, byte[]>> imaging) {
+        cluster = new SimCluster(3);
+        Member leader = cluster.leader();
+        assertEquals("ok", leader.putNow("a", "1"));
+        List<Member> followers = cluster.others(leader);
+        Member restored = followers.get(0);
+        Member behind = followers.get(1);
+        Map<String, byte[]> image = imaging.apply(restored);
+        behind.kill();
+        for (int i = 0; i < 10; i++) {
+            assertEquals("ok", leader.putNow("b" + i, "" + i));
         }
+        leader.kill();
+        restored.kill();
+        restore(restored, image);
+        behind.start();
+        restored.start();
+        cluster.rounds(3000);
+        assertFalse(behind.isLeader());
+        assertFalse(restored.isLeader());
+        assertTrue(restored.node.raft().hasVoteFloor());
+        restored.killAndStart();
+        cluster.rounds(3000);
+        assertFalse(behind.isLeader(), "also after another restart");
+        leader.start();
+        assertEquals("9", cluster.leader().getNow("b9", false));
+        cluster.until("whole", () -> !restored.node.raft().hasVoteFloor());
+        leader.kill();
+        assertNotSame(leader, cluster.leader());
+        assertEquals("8", cluster.leader().getNow("b8", false));
     }
 
     @Test
     void shouldCatchUpARestoredMemberWhileTheOthersServe() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member restored = cluster.follower();
-            restored.kill();
-            Map<String, byte[]> image = copy(restored);
-            restored.start();
-            for (int i = 0; i < 20; i++) {
-                assertEquals("ok", leader.putNow("b" + i, "" + i));
-            }
-            cluster.rounds(200);
-            restored.kill();
-            restore(restored, image);
-            restored.start();
-            cluster.until(
-                    "whole",
-                    () -> restored.node.superblock().incarnation() > Superblock.FIRST_VOTING_INCARNATION + 2
-                            && !restored.node.raft().hasVoteFloor()
-                            && restored.node.machine().appliedIndex()
-                                    == leader.node.machine().appliedIndex());
-            assertEquals("19", restored.getNow("b19", false));
-            assertEquals(leader, cluster.leader());
-            assertEquals("ok", restored.putNow("c", "1"));
+        cluster = new SimCluster(3);
+        Member leader = cluster.leader();
+        Member restored = cluster.follower();
+        restored.kill();
+        Map<String, byte[]> image = copy(restored);
+        restored.start();
+        for (int i = 0; i < 20; i++) {
+            assertEquals("ok", leader.putNow("b" + i, "" + i));
         }
+        cluster.rounds(200);
+        restored.kill();
+        restore(restored, image);
+        restored.start();
+        cluster.until(
+                "whole",
+                () -> restored.node.superblock().incarnation() > Superblock.FIRST_VOTING_INCARNATION + 2
+                        && !restored.node.raft().hasVoteFloor()
+                        && restored.machine().appliedIndex() == leader.machine().appliedIndex());
+        assertEquals("19", restored.getNow("b19", false));
+        assertEquals(leader, cluster.leader());
+        assertEquals("ok", restored.putNow("c", "1"));
     }
 
     /** With its original flags the first member bootstraps a new cluster, which must stay separate from the old one. */
     @Test
     void shouldNotMistakeTheFirstMembersEmptyDirectoryForTheCluster() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
-            SimCluster.Member initialMember = cluster.leader();
-            long clusterId = initialMember.node.identity().clusterId();
-            initialMember.kill();
-            restore(initialMember, Map.of());
-            initialMember.start();
-            assertNotEquals(clusterId, initialMember.node.identity().clusterId());
-        }
+        cluster = new SimCluster(1);
+        Member initialMember = cluster.leader();
+        long clusterId = initialMember.node.identity().clusterId();
+        initialMember.kill();
+        restore(initialMember, Map.of());
+        initialMember.start();
+        assertNotEquals(clusterId, initialMember.node.identity().clusterId());
     }
 
     /** A VM is reverted together with its memory, so the same process continues from an older state. */
     @Test
     void shouldStopAfterARollbackOfTheRunningProcess() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            Superblock leaders = cluster.leader().node.superblock();
-            SimCluster.Member reverted = cluster.follower();
-            cluster.rounds(200);
-            leaders.savePeer(
-                    reverted.id(), reverted.node.superblock().incarnation() + 5, leaders.peerBootId(reverted.id()));
-            IllegalStateException end = assertThrows(IllegalStateException.class, () -> cluster.rounds(5_000));
-            assertTrue(end.getMessage().contains("rollback of the running process"), end.getMessage());
-        }
+        cluster = new SimCluster(3);
+        Superblock leaders = cluster.leader().node.superblock();
+        Member reverted = cluster.follower();
+        cluster.rounds(200);
+        leaders.savePeer(
+                reverted.id(), reverted.node.superblock().incarnation() + 5, leaders.peerBootId(reverted.id()));
+        IllegalStateException end = assertThrows(IllegalStateException.class, () -> cluster.rounds(5_000));
+        assertTrue(end.getMessage().contains("rollback of the running process"), end.getMessage());
     }
 
     /** Only the leader knows that the member had more entries, and it still counts them. */
     @Test
     void shouldResendEntriesThatAMemberLostWithoutNoticing() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member restored = cluster.follower();
-            assertEquals("ok", leader.putNow("a", "1"));
-            cluster.rounds(300);
-            Map<String, byte[]> image = copy(restored);
-            for (int i = 0; i < 10; i++) {
-                assertEquals("ok", leader.putNow("b" + i, "" + i));
-            }
-            cluster.rounds(200);
-            restored.kill();
-            restore(restored, image);
-            restored.start();
-            cluster.until(
-                    "the member has the entries again",
-                    () -> restored.node.machine().appliedIndex()
-                            == leader.node.machine().appliedIndex());
-            assertEquals("9", restored.getNow("b9", true));
+        cluster = new SimCluster(3);
+        Member leader = cluster.leader();
+        Member restored = cluster.follower();
+        assertEquals("ok", leader.putNow("a", "1"));
+        cluster.rounds(300);
+        Map<String, byte[]> image = copy(restored);
+        for (int i = 0; i < 10; i++) {
+            assertEquals("ok", leader.putNow("b" + i, "" + i));
         }
+        cluster.rounds(200);
+        restored.kill();
+        restore(restored, image);
+        restored.start();
+        cluster.untilCaughtUp(restored, leader);
+        assertEquals("9", restored.getNow("b9", true));
     }
 
     /** One member lags, one has an empty disk and the leader is down: the first two must not form a quorum. */
-    private static void electsNoShorterLog(
-            SimCluster cluster, SimCluster.Member leader, SimCluster.Member emptied, SimCluster.Member behind) {
+    private void electsNoShorterLog(Member leader, Member emptied, Member behind) {
         behind.kill();
         for (int i = 0; i < 10; i++) {
             assertEquals("ok", leader.putNow("b" + i, "" + i));
@@ -183,82 +176,76 @@ final class OldImageTest {
     /** The emptied member restarts as often as the old one did, and its incarnations must still be told apart. */
     @Test
     void shouldDetectAnEmptiedDiskDespiteManyRestarts() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            assertEquals("ok", leader.putNow("a", "1"));
-            List<SimCluster.Member> followers =
-                    cluster.members.stream().filter(m -> m != leader).toList();
-            SimCluster.Member emptied = followers.get(0);
-            SimCluster.Member behind = followers.get(1);
-            cluster.until("ready", () -> emptied.node.status().ready());
-            cluster.rounds(200);
-            electsNoShorterLog(cluster, leader, emptied, behind);
-            leader.kill();
-            assertNotSame(leader, cluster.leader());
-            assertEquals("8", cluster.leader().getNow("b8", false));
-        }
+        cluster = new SimCluster(3);
+        Member leader = cluster.leader();
+        assertEquals("ok", leader.putNow("a", "1"));
+        List<Member> followers = cluster.others(leader);
+        Member emptied = followers.get(0);
+        Member behind = followers.get(1);
+        cluster.untilReady(emptied);
+        cluster.rounds(200);
+        electsNoShorterLog(leader, emptied, behind);
+        leader.kill();
+        assertNotSame(leader, cluster.leader());
+        assertEquals("8", cluster.leader().getNow("b8", false));
     }
 
     /** Until it has installed a snapshot, such a member knows only its seed members. */
     @Test
     void shouldDetectTheEmptiedDiskOfAMemberThatJoinedLater() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member behind = cluster.follower();
-            cluster.rounds(200);
-            assertEquals("ok", leader.change(MemberRequests.ADD, 0, "http://m3:2380"));
-            SimCluster.Member emptied = cluster.join("m3", leader.idOf("m3"));
-            cluster.until("ready", () -> emptied.node.status().ready());
-            cluster.rounds(6000); // all members have checkpointed the membership
-            electsNoShorterLog(cluster, leader, emptied, behind);
-        }
+        cluster = new SimCluster(2);
+        Member leader = cluster.leader();
+        Member behind = cluster.follower();
+        cluster.rounds(200);
+        assertEquals("ok", leader.change(MemberRequests.ADD, 0, "http://m3:2380"));
+        Member emptied = cluster.join("m3", leader.idOf("m3"));
+        cluster.untilReady(emptied);
+        cluster.rounds(6000); // all members have checkpointed the membership
+        electsNoShorterLog(leader, emptied, behind);
     }
 
     /** A vote saved in term 0 once made every later start fail. */
     @Test
     void shouldRestartAfterLosingItsDiskBeforeTheFirstElection() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member emptied = cluster.members.get(0);
-            cluster.members.get(2).kill();
-            cluster.until(
-                    "met",
-                    () -> cluster.members
-                                    .get(1)
-                                    .node
-                                    .superblock()
-                                    .peerIncarnation(emptied.node.identity().memberId())
-                            > 0);
-            assertEquals(0, emptied.node.raft().term());
-            cluster.members.get(1).kill();
-            emptied.kill();
-            restore(emptied, Map.of());
-            cluster.members.get(1).start();
-            emptied.start();
-            cluster.until("rollback detected", () -> emptied.node.raft().hasVoteFloor());
-            emptied.kill();
-            emptied.start();
-            cluster.members.get(2).start();
-            assertEquals("ok", cluster.leader().putNow("a", "1"));
-            cluster.until("whole", () -> !emptied.node.raft().hasVoteFloor());
-        }
+        cluster = new SimCluster(3);
+        Member emptied = cluster.members.get(0);
+        cluster.members.get(2).kill();
+        cluster.until(
+                "met",
+                () -> cluster.members
+                                .get(1)
+                                .node
+                                .superblock()
+                                .peerIncarnation(emptied.node.identity().memberId())
+                        > 0);
+        assertEquals(0, emptied.node.raft().term());
+        cluster.members.get(1).kill();
+        emptied.kill();
+        restore(emptied, Map.of());
+        cluster.members.get(1).start();
+        emptied.start();
+        cluster.until("rollback detected", () -> emptied.node.raft().hasVoteFloor());
+        emptied.killAndStart();
+        cluster.members.get(2).start();
+        assertEquals("ok", cluster.leader().putNow("a", "1"));
+        cluster.until("whole", () -> !emptied.node.raft().hasVoteFloor());
     }
 
     @Test
     void shouldNotMistakeARestartForARollback() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            for (int i = 0; i < 12; i++) {
-                assertEquals("ok", cluster.leader().putNow("a", "" + i));
-                SimCluster.Member member = cluster.members.get(i % 3);
-                member.kill();
-                cluster.rounds(i * 10);
-                member.start();
-                cluster.until("ready", () -> member.node.status().ready());
-                assertFalse(member.node.raft().hasVoteFloor());
-            }
+        cluster = new SimCluster(3);
+        for (int i = 0; i < 12; i++) {
+            assertEquals("ok", cluster.leader().putNow("a", "" + i));
+            Member member = cluster.members.get(i % 3);
+            member.kill();
+            cluster.rounds(i * 10);
+            member.start();
+            cluster.untilReady(member);
+            assertFalse(member.node.raft().hasVoteFloor());
         }
     }
 
-    private static Map<String, byte[]> copy(SimCluster.Member member) {
+    private static Map<String, byte[]> copy(Member member) {
         Map<String, byte[]> image = new TreeMap<>();
         for (String name : member.disk.names()) {
             image.put(name, member.disk.bytes(name).clone());
@@ -266,7 +253,7 @@ final class OldImageTest {
         return image;
     }
 
-    private static void restore(SimCluster.Member member, Map<String, byte[]> image) {
+    private static void restore(Member member, Map<String, byte[]> image) {
         for (String name : member.disk.names()) {
             if (!image.containsKey(name)) {
                 member.disk.lose(name);

@@ -6,18 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stele.consensus.Message;
 import io.stele.consensus.RaftTrace;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 final class PeerTrafficTest {
     @Test
     void shouldDropFramesThatAreTruncatedOrInvalid() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3)) {
             SplittableRandom random = new SplittableRandom(1);
-            SimCluster.Member follower = cluster.follower();
+            Member follower = cluster.follower();
             cluster.garbler = frame -> {
                 boolean isRaft =
                         new MessageHeaderDecoder().wrap(frame, 0).templateId() == RaftMessageDecoder.TEMPLATE_ID;
@@ -39,9 +39,9 @@ final class PeerTrafficTest {
 
     @Test
     void shouldNotBlameThePeerForAFaultInRaft() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3)) {
             IllegalArgumentException fault = new IllegalArgumentException("planted");
-            SimCluster.Member follower = cluster.follower();
+            Member follower = cluster.follower();
             follower.stop();
             cluster.trace = new RaftTrace() {
                 @Override

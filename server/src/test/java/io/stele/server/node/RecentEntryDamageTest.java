@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ final class RecentEntryDamageTest {
     @ValueSource(ints = {0, 2000})
     void shouldNotApplyADamagedEntry(int padding) {
         try (SimCluster cluster = cluster(1)) {
-            SimCluster.Member alone = cluster.leader();
+            Member alone = cluster.leader();
             putAndDamage(cluster, alone, padding);
 
             assertCorrupt(() -> cluster.rounds(100));
@@ -36,7 +37,7 @@ final class RecentEntryDamageTest {
     @Test
     void shouldNotServeALongValueThatWasDamagedBeforeItWasApplied() {
         try (SimCluster cluster = cluster(1)) {
-            SimCluster.Member alone = cluster.leader();
+            Member alone = cluster.leader();
             putAndDamage(cluster, alone, 10_000);
             assertEquals("ok", alone.answer());
 
@@ -49,8 +50,8 @@ final class RecentEntryDamageTest {
     @ValueSource(ints = {0, 10_000})
     void shouldNotReplicateADamagedEntry(int padding) {
         try (SimCluster cluster = cluster(3)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member lagging = cluster.follower();
+            Member leader = cluster.leader();
+            Member lagging = cluster.follower();
             lagging.kill();
             assertEquals("ok", leader.putNow(KEY, MARK + "x".repeat(padding)));
             assertTrue(damage(leader));
@@ -70,7 +71,7 @@ final class RecentEntryDamageTest {
         BackupFixture backup = new BackupFixture(root);
         backup.setUp = member -> member.walFreshBytes = 1 << 20;
         try (SimCluster cluster = backup.start(1)) {
-            SimCluster.Member alone = cluster.leader();
+            Member alone = cluster.leader();
             backup.awaitBackedUp();
             alone.isBackupHanging = true;
             assertEquals("ok", alone.putNow(KEY, MARK));
@@ -91,14 +92,14 @@ final class RecentEntryDamageTest {
         return cluster;
     }
 
-    private static void putAndDamage(SimCluster cluster, SimCluster.Member member, int padding) {
+    private static void putAndDamage(SimCluster cluster, Member member, int padding) {
         member.pauseFsync(TimeUnit.MILLISECONDS.toNanos(20));
         member.put(1000, KEY, MARK + "x".repeat(padding));
         cluster.until("written", () -> damage(member));
     }
 
     /** Flips a bit of the value in the WAL; false if it is not there. */
-    private static boolean damage(SimCluster.Member member) {
+    private static boolean damage(Member member) {
         for (String name : member.disk.names()) {
             int at = name.startsWith("wal-")
                     ? new String(member.disk.bytes(name), StandardCharsets.ISO_8859_1).indexOf(MARK)

@@ -4,6 +4,7 @@ import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
 import io.stele.index.HeapKeyIndex;
 import io.stele.machine.FeatureLevel;
+import io.stele.machine.StateMachine;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
@@ -24,21 +25,12 @@ import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
 import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.KeyValueDecoder;
-import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.MoveLeaderRequestEncoder;
-import io.stele.transport.codec.PutRequestEncoder;
 import io.stele.transport.codec.RangeReplyDecoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerLinkContext;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +41,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Whole nodes in one thread, over a simulated network and simulated disks. */
@@ -194,6 +185,18 @@ public final class SimCluster implements AutoCloseable {
             node = null;
         }
 
+        /** Stops the process cleanly and starts it again. */
+        public void restart() {
+            stop();
+            start();
+        }
+
+        /** Kills the process and starts it again. */
+        public void killAndStart() {
+            kill();
+            start();
+        }
+
         /** Drops the member's client without a disconnect. */
         public void cut() {
             client.cut();
@@ -210,6 +213,10 @@ public final class SimCluster implements AutoCloseable {
                     && node.raft().hasCommittedInTerm();
         }
 
+        public StateMachine machine() {
+            return node.machine();
+        }
+
         public long id() {
             return node.identity().memberId();
         }
@@ -224,36 +231,12 @@ public final class SimCluster implements AutoCloseable {
         }
 
         public void put(long correlationId, String key, String value) {
-            put.wrapAndApplyHeader(buffer, 0, header)
-                    .correlationId(correlationId)
-                    .sessionId(0)
-                    .sequence(0)
-                    .lease(0)
-                    .flags()
-                    .clear();
-            byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
-            byte[] valueBytes = value.getBytes(StandardCharsets.UTF_8);
-            put.putKey(keyBytes, 0, keyBytes.length).putValue(valueBytes, 0, valueBytes.length);
-            client.send(buffer, 0, put.limit());
+            send(requests.buffer(), requests.encode(Request.put(key, value), correlationId));
         }
 
         public void get(long correlationId, String key, boolean serializable) {
-            range.wrapAndApplyHeader(buffer, 0, header)
-                    .correlationId(correlationId)
-                    .revision(0)
-                    .pairLimit(0)
-                    .minModRevision(0)
-                    .maxModRevision(0)
-                    .minCreateRevision(0)
-                    .maxCreateRevision(0)
-                    .sortOrder(SortOrder.NONE)
-                    .sortTarget(SortTarget.KEY)
-                    .flags()
-                    .clear()
-                    .serializable(serializable);
-            byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
-            range.putKey(keyBytes, 0, keyBytes.length).putRangeEnd(keyBytes, 0, 0);
-            client.send(buffer, 0, range.limit());
+            Request get = new Request.Range(key, "", 0, 0, 0, 0, 0, 0, 0, 0, false, false, serializable);
+            send(requests.buffer(), requests.encode(get, correlationId));
         }
 
         /** Requests a membership change; the result is {@code ok} or an error. */
@@ -263,32 +246,19 @@ public final class SimCluster implements AutoCloseable {
         }
 
         void sendChange(long correlationId, int operation, long memberId, String peerUrls) {
-            MemberChangeRequestEncoder change = new MemberChangeRequestEncoder();
-            change.wrapAndApplyHeader(buffer, 0, header)
-                    .correlationId(correlationId)
-                    .memberId(memberId)
-                    .operation((short) operation);
-            change.name("").peerUrls(peerUrls).clientUrls("");
-            client.send(buffer, 0, change.limit());
+            requests.memberChange(operation, memberId, List.of(peerUrls), List.of());
+            send(requests.buffer(), requests.withId(correlationId));
         }
 
         public String moveLeader(long target) {
-            MoveLeaderRequestEncoder move = new MoveLeaderRequestEncoder();
-            move.wrapAndApplyHeader(buffer, 0, header)
-                    .correlationId(++lastCorrelationId)
-                    .targetId(target);
-            client.send(buffer, 0, move.limit());
-            return answer();
+            return sendNow(requests.buffer(), requests.moveLeader(target).withId(++lastCorrelationId));
         }
 
         /** Sends a request and waits for the complete reply. */
         public Reply ask(Request request) {
-            RequestCodec codec = new RequestCodec();
-            int length = codec.encode(request, ++lastCorrelationId);
-            client.send(codec.buffer(), 0, length);
-            byte[][] answer = new byte[1][];
-            until("answered by " + name, () -> (answer[0] = client.receive()) != null);
-            return new ReplyCodec().decode(new UnsafeBuffer(answer[0]), 0, answer[0].length);
+            send(requests.buffer(), requests.encode(request, ++lastCorrelationId));
+            DirectBuffer answer = answerFrame();
+            return new ReplyCodec().decode(answer, 0, answer.capacity());
         }
 
         /** Sends a request as it is. */
@@ -302,6 +272,10 @@ public final class SimCluster implements AutoCloseable {
             return answer();
         }
 
+        public String sendNow(DirectBuffer request) {
+            return sendNow(request, request.capacity());
+        }
+
         /** The next reply as it is, null if there is none. */
         public byte[] receiveFrame() {
             return client.receive();
@@ -310,7 +284,7 @@ public final class SimCluster implements AutoCloseable {
         /** The next reply, null if there is none: {@code ok}, the value got, or an error's text. */
         public String receive() {
             byte[] frame = client.receive();
-            return frame == null ? null : describe(frame);
+            return frame == null ? null : describe(new UnsafeBuffer(frame));
         }
 
         /** Puts a key and returns the result. */
@@ -329,10 +303,8 @@ public final class SimCluster implements AutoCloseable {
             return describe(answerFrame());
         }
 
-        byte[] answerFrame() {
-            byte[][] answer = new byte[1][];
-            until("answered by " + name, () -> (answer[0] = client.receive()) != null);
-            return answer[0];
+        UnsafeBuffer answerFrame() {
+            return next(client);
         }
     }
 
@@ -340,10 +312,7 @@ public final class SimCluster implements AutoCloseable {
     public final List<Member> members = new ArrayList<>();
     final SimPeerNetwork network;
     private final List<InitialMember> initial = new ArrayList<>();
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final PutRequestEncoder put = new PutRequestEncoder();
-    private final RangeRequestEncoder range = new RangeRequestEncoder();
+    private final RequestCodec requests = new RequestCodec();
     private final Function<String, BackupContext> backups;
     private long lastCorrelationId = 1_000_000;
     private long falseAlarms;
@@ -385,6 +354,11 @@ public final class SimCluster implements AutoCloseable {
 
     /** See {@link InlineFsync}. */
     public boolean allowsInlineFsync;
+
+    /** A cluster on a network without faults. */
+    public SimCluster(int count) {
+        this(count, SimPeerFaults.FAIR);
+    }
 
     public SimCluster(int count, SimPeerFaults networkFaults) {
         this(count, networkFaults, 0);
@@ -490,6 +464,24 @@ public final class SimCluster implements AutoCloseable {
         }
     }
 
+    public void untilReady(Member member) {
+        until(member.name + " is ready", () -> member.node.status().ready());
+    }
+
+    /** Waits until one member has applied as many entries as another. */
+    public void untilCaughtUp(Member member, Member other) {
+        until(
+                member.name + " has caught up",
+                () -> member.machine().appliedIndex() == other.machine().appliedIndex());
+    }
+
+    /** Waits for a client's next frame. */
+    public UnsafeBuffer next(SimClient client) {
+        byte[][] frame = new byte[1][];
+        until("a reply", () -> (frame[0] = client.receive()) != null);
+        return new UnsafeBuffer(frame[0]);
+    }
+
     public Member leader() {
         until("somebody leads", () -> members.stream().anyMatch(Member::isLeader));
         return members.stream().filter(Member::isLeader).findFirst().orElseThrow();
@@ -503,6 +495,10 @@ public final class SimCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
+    public List<Member> others(Member one) {
+        return members.stream().filter(member -> member != one).toList();
+    }
+
     /** The member of three that is neither of these two. */
     public Member beside(Member one, Member another) {
         return members.stream()
@@ -511,8 +507,7 @@ public final class SimCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    private static String describe(byte[] bytes) {
-        UnsafeBuffer frame = new UnsafeBuffer(bytes);
+    private static String describe(DirectBuffer frame) {
         MessageHeaderDecoder head = new MessageHeaderDecoder().wrap(frame, 0);
         if (head.templateId() == ErrorReplyDecoder.TEMPLATE_ID) {
             return new ErrorReplyDecoder().wrapAndApplyHeader(frame, 0, head).text();
@@ -520,15 +515,8 @@ public final class SimCluster implements AutoCloseable {
         if (head.templateId() != RangeReplyDecoder.TEMPLATE_ID) {
             return "ok";
         }
-        RangeReplyDecoder reply = new RangeReplyDecoder().wrapAndApplyHeader(frame, 0, head);
-        if (reply.kvCount() == 0) {
-            return "none";
-        }
-        KeyValueDecoder pair = new KeyValueDecoder().wrapAndApplyHeader(frame, reply.limit(), head);
-        pair.skipKey();
-        byte[] value = new byte[pair.valueLength()];
-        pair.getValue(value, 0, value.length);
-        return new String(value, StandardCharsets.UTF_8);
+        Reply.Range range = (Reply.Range) new ReplyCodec().decode(frame, 0, frame.capacity());
+        return range.pairs().isEmpty() ? "none" : range.pairs().get(0).value();
     }
 
     @Override

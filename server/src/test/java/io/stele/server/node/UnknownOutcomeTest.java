@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.kv.ReplyEncoder;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorReplyDecoder;
@@ -43,8 +44,8 @@ final class UnknownOutcomeTest {
 
     @Test
     void shouldReplyInTimeWhileTheOnlyDiskHangs() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
-            SimCluster.Member member = cluster.leader();
+        try (SimCluster cluster = new SimCluster(1)) {
+            Member member = cluster.leader();
             assertEquals("ok", member.putNow("a", "1"));
             member.fsyncNs = 2 * Envelope.TIMEOUT_NS;
             assertEquals("ok", member.putNow("a", "2"));
@@ -52,8 +53,8 @@ final class UnknownOutcomeTest {
             assertEquals(ApiError.TIMEOUT.text(), member.putNow("a", "3"));
             assertTrue(cluster.nowNs - beganNs < member.fsyncNs);
             assertEquals("2", member.getNow("a", true));
-            long revision = member.node.machine().revision();
-            cluster.until("the disk works again", () -> member.node.machine().revision() > revision);
+            long revision = member.machine().revision();
+            cluster.until("the disk works again", () -> member.machine().revision() > revision);
             assertEquals("3", member.getNow("a", true));
         }
     }
@@ -62,12 +63,12 @@ final class UnknownOutcomeTest {
     void shouldNotReportAWriteThatASnapshotMayContainAsRefused() {
         OneWayPartition network = new OneWayPartition();
         try (SimCluster cluster = new SimCluster(3, network)) {
-            SimCluster.Member partition = cluster.leader();
+            Member partition = cluster.leader();
             assertEquals("ok", partition.putNow("a", "1"));
             network.isolatedId = partition.id();
             partition.put(1, "a", "2"); // reaches the other members, which continue without its sender
             cluster.until("the member is not the leader", () -> !partition.isLeader());
-            SimCluster.Member next = cluster.leader();
+            Member next = cluster.leader();
             assertEquals("2", next.getNow("a", false));
             long before = next.node.log().lastIndex();
             for (int i = 0; next.node.log().firstIndex() <= before; i++) {
@@ -75,10 +76,8 @@ final class UnknownOutcomeTest {
             }
             assertEquals(null, partition.receive());
             network.isolatedId = 0;
-            cluster.until("installed", () -> partition.node.machine().installedIndex() > 0);
-            String[] answer = new String[1];
-            cluster.until("answered", () -> (answer[0] = partition.receive()) != null);
-            assertEquals(ApiError.TIMEOUT_LEADER_LOST.text(), answer[0]);
+            cluster.until("installed", () -> partition.machine().installedIndex() > 0);
+            assertEquals(ApiError.TIMEOUT_LEADER_LOST.text(), partition.answer());
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Members of different releases in one cluster. */
@@ -28,170 +29,162 @@ final class VersionSkewTest {
     private static final int NEW = FeatureLevel.CURRENT;
     private static final int OLD = FeatureLevel.BASE;
 
+    @AutoClose
+    private SimCluster cluster;
+
     @Test
     void shouldRaiseTheLevelWithTheLastMemberAndAllowRollbackUntilThen() {
-        try (SimCluster cluster = oldCluster()) {
-            Member first = cluster.members.get(0);
-            restart(cluster, first, NEW);
-            restart(cluster, cluster.members.get(1), NEW);
-            assertLevel(cluster, OLD);
-            String refusal = enableAuth(first);
-            assertTrue(
-                    refusal.matches(".*level 2 is needed; member m3 \\(\\w+\\) is at level 1: upgrade it.*"), refusal);
+        startOld();
+        Member first = cluster.members.get(0);
+        restart(first, NEW);
+        restart(cluster.members.get(1), NEW);
+        assertLevel(OLD);
+        String refusal = enableAuth(first);
+        assertTrue(refusal.matches(".*level 2 is needed; member m3 \\(\\w+\\) is at level 1: upgrade it.*"), refusal);
 
-            restart(cluster, first, OLD);
-            restart(cluster, cluster.members.get(2), NEW);
-            assertLevel(cluster, OLD);
-            restart(cluster, first, NEW);
-            assertLevel(cluster, NEW);
+        restart(first, OLD);
+        restart(cluster.members.get(2), NEW);
+        assertLevel(OLD);
+        restart(first, NEW);
+        assertLevel(NEW);
 
-            first.stop();
-            first.featureLevel = OLD;
-            List<String> before = files(first);
-            assertThrows(UnsupportedVersionException.class, first::start);
-            assertEquals(before, files(first));
-        }
+        first.stop();
+        first.featureLevel = OLD;
+        List<String> before = files(first);
+        assertThrows(UnsupportedVersionException.class, first::start);
+        assertEquals(before, files(first));
     }
 
     @Test
     void shouldWaitForALearnerThatHasNotStarted() {
-        try (SimCluster cluster = oldCluster()) {
-            assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
-            cluster.members.forEach(member -> restart(cluster, member, NEW));
-            assertLevel(cluster, OLD);
-            assertTrue(enableAuth(cluster.follower()).endsWith("is unreachable: start or remove it"));
-            cluster.join("m4", cluster.leader().idOf("m4"));
-            assertLevel(cluster, NEW);
-        }
+        startOld();
+        assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        cluster.members.forEach(member -> restart(member, NEW));
+        assertLevel(OLD);
+        assertTrue(enableAuth(cluster.follower()).endsWith("is unreachable: start or remove it"));
+        cluster.join("m4", cluster.leader().idOf("m4"));
+        assertLevel(NEW);
     }
 
     @Test
     void shouldBeHeldBackButNotLoweredByTheFlag() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR, 0, member -> member.featureLevelMax = OLD)) {
-            Member member = cluster.leader();
-            assertLevel(cluster, OLD);
-            member.featureLevelMax = NEW;
-            restart(cluster, member, NEW);
-            member.featureLevelMax = OLD;
-            restart(cluster, member, NEW);
-            assertLevel(cluster, NEW);
-        }
+        cluster = new SimCluster(1, SimPeerFaults.FAIR, 0, member -> member.featureLevelMax = OLD);
+        Member member = cluster.leader();
+        assertLevel(OLD);
+        member.featureLevelMax = NEW;
+        restart(member, NEW);
+        member.featureLevelMax = OLD;
+        restart(member, NEW);
+        assertLevel(NEW);
     }
 
     @Test
     void shouldNotProposeTheLevelUntilEveryMemberHasItOnDisk() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.garbler = frame ->
-                    put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
-            cluster.rounds(500);
-            assertEquals(NEW, cluster.leader().node.superblock().featureLevel());
-            assertEquals(OLD, cluster.leader().node.machine().featureLevel());
-            Member rolledBack = cluster.follower();
-            restart(cluster, rolledBack, OLD);
-            assertEquals("ok", rolledBack.putNow("key", "value"));
-            assertEquals("value", rolledBack.getNow("key", false));
-        }
+        cluster = new SimCluster(3);
+        cluster.garbler = frame ->
+                put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
+        cluster.rounds(500);
+        assertEquals(NEW, cluster.leader().node.superblock().featureLevel());
+        assertEquals(OLD, cluster.leader().machine().featureLevel());
+        Member rolledBack = cluster.follower();
+        restart(rolledBack, OLD);
+        assertEquals("ok", rolledBack.putNow("key", "value"));
+        assertEquals("value", rolledBack.getNow("key", false));
     }
 
     @Test
     void shouldNameAMemberThatStoppedBetweenTheTwoStepsOfAnUpgrade() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.garbler = frame ->
-                    put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
-            cluster.rounds(500);
-            Member leader = cluster.leader();
-            Member follower = cluster.follower();
-            Member stopped = cluster.beside(leader, follower);
-            stopped.kill();
-            cluster.garbler = frame -> {};
-            cluster.rounds(2500);
-            for (Member member : List.of(leader, follower)) {
-                assertEquals(NEW, member.node.superblock().featureLevel());
-                assertEquals(OLD, member.node.machine().featureLevel());
-                String refusal = enableAuth(member);
-                assertTrue(refusal.matches(".*member " + stopped.name + " \\(\\w+\\) is unreachable.*"), refusal);
-            }
-            stopped.start();
-            assertLevel(cluster, NEW);
+        cluster = new SimCluster(3);
+        cluster.garbler = frame ->
+                put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
+        cluster.rounds(500);
+        Member leader = cluster.leader();
+        Member follower = cluster.follower();
+        Member stopped = cluster.beside(leader, follower);
+        stopped.kill();
+        cluster.garbler = frame -> {};
+        cluster.rounds(2500);
+        for (Member member : List.of(leader, follower)) {
+            assertEquals(NEW, member.node.superblock().featureLevel());
+            assertEquals(OLD, member.machine().featureLevel());
+            String refusal = enableAuth(member);
+            assertTrue(refusal.matches(".*member " + stopped.name + " \\(\\w+\\) is unreachable.*"), refusal);
         }
+        stopped.start();
+        assertLevel(NEW);
     }
 
     /** The first release does not read the cluster's level, and would skip the entries that it does not know. */
     @Test
     void shouldSendNothingToAnOldMemberThatJoinsLater() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            assertLevel(cluster, NEW);
-            cluster.garbler = frame ->
-                    put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.clusterLevelEncodingOffset(), OLD);
-            assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
-            Member old = cluster.join("m4", cluster.leader().idOf("m4"));
-            restart(cluster, old, OLD);
-            assertEquals("ok", cluster.leader().putNow("key", "value"));
-            cluster.rounds(500);
-            assertEquals(0, old.node.log().lastIndex());
+        cluster = new SimCluster(3);
+        assertLevel(NEW);
+        cluster.garbler = frame ->
+                put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.clusterLevelEncodingOffset(), OLD);
+        assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        Member old = cluster.join("m4", cluster.leader().idOf("m4"));
+        restart(old, OLD);
+        assertEquals("ok", cluster.leader().putNow("key", "value"));
+        cluster.rounds(500);
+        assertEquals(0, old.node.log().lastIndex());
 
-            cluster.garbler = frame -> {};
-            assertStops(cluster, "the feature level of the cluster is 3, but this release supports at most 1");
-        }
+        cluster.garbler = frame -> {};
+        assertStops("the feature level of the cluster is 3, but this release supports at most 1");
     }
 
     @Test
     void shouldStopBeforeAnUnknownEntryReachesTheWal() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
-            assertLevel(cluster, NEW);
-            Member follower = cluster.follower();
-            List<String> before = files(follower);
-            int entryType = RaftMessageDecoder.BLOCK_LENGTH + Integer.BYTES + BODY + Long.BYTES;
-            cluster.garbler = frame -> put(frame, RaftMessageDecoder.TEMPLATE_ID, entryType, 77);
-            cluster.leader().put(1, "key", "value");
-            assertStops(cluster, "unknown type 77");
-            assertEquals(before, files(follower));
-        }
+        cluster = new SimCluster(2);
+        assertLevel(NEW);
+        Member follower = cluster.follower();
+        List<String> before = files(follower);
+        int entryType = RaftMessageDecoder.BLOCK_LENGTH + Integer.BYTES + BODY + Long.BYTES;
+        cluster.garbler = frame -> put(frame, RaftMessageDecoder.TEMPLATE_ID, entryType, 77);
+        cluster.leader().put(1, "key", "value");
+        assertStops("unknown type 77");
+        assertEquals(before, files(follower));
     }
 
     @Test
     void shouldStopBeforeANewerSnapshotReachesTheDisk() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
-            cluster.garbler = frame ->
-                    put(frame, SnapshotChunkDecoder.TEMPLATE_ID, SnapshotChunkDecoder.featureLevelEncodingOffset(), 9);
-            Member learner = cluster.join("m4", cluster.leader().idOf("m4"));
-            assertStops(cluster, "a snapshot from the leader is 9");
-            assertTrue(learner.disk.names().stream().noneMatch(name -> name.startsWith("incoming")));
-        }
+        cluster = new SimCluster(3);
+        assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        cluster.garbler = frame ->
+                put(frame, SnapshotChunkDecoder.TEMPLATE_ID, SnapshotChunkDecoder.featureLevelEncodingOffset(), 9);
+        Member learner = cluster.join("m4", cluster.leader().idOf("m4"));
+        assertStops("a snapshot from the leader is 9");
+        assertTrue(learner.disk.names().stream().noneMatch(name -> name.startsWith("incoming")));
     }
 
     @Test
     void shouldStopAtANewerDigestVersion() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.garbler = frame ->
-                    put(frame, DigestProbeDecoder.TEMPLATE_ID, DigestProbeDecoder.digestVersionEncodingOffset(), 9);
-            assertStops(cluster, "digest version is 9, but this release supports at most 2");
-        }
+        cluster = new SimCluster(3);
+        cluster.garbler = frame ->
+                put(frame, DigestProbeDecoder.TEMPLATE_ID, DigestProbeDecoder.digestVersionEncodingOffset(), 9);
+        assertStops("digest version is 9, but this release supports at most 2");
     }
 
-    private static SimCluster oldCluster() {
-        SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevel = OLD);
+    private void startOld() {
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevel = OLD);
         cluster.leader();
-        return cluster;
     }
 
-    private static void restart(SimCluster cluster, Member member, int level) {
+    private void restart(Member member, int level) {
         member.stop();
         member.featureLevel = level;
         member.start();
         cluster.rounds(300);
     }
 
-    private static void assertLevel(SimCluster cluster, int level) {
+    private void assertLevel(int level) {
         cluster.rounds(2500);
         for (Member member : cluster.members) {
-            assertEquals(level, member.node.machine().featureLevel(), member.name);
+            assertEquals(level, member.machine().featureLevel(), member.name);
             assertEquals(level, member.node.superblock().featureLevel(), member.name);
         }
     }
 
-    private static void assertStops(SimCluster cluster, String text) {
+    private void assertStops(String text) {
         String message = assertThrows(UnsupportedVersionException.class, () -> cluster.rounds(3000))
                 .getMessage();
         assertTrue(message.contains(text), message);
@@ -211,6 +204,6 @@ final class VersionSkewTest {
 
     private static String enableAuth(Member member) {
         DirectBuffer request = AuthRequests.change(AuthChange.ENABLE, "", "");
-        return member.sendNow(request, request.capacity());
+        return member.sendNow(request);
     }
 }

@@ -3,6 +3,7 @@ package io.stele.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.watch.Received;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MessageHeaderEncoder;
@@ -34,7 +35,7 @@ final class WatchClusterTest {
         private final List<Long> revisions = new ArrayList<>();
         private long nextRevision;
 
-        void start(SimCluster.Member member, long startRevision) {
+        void start(Member member, long startRevision) {
             client = member.connect();
             received = new Received();
             nextRevision = startRevision;
@@ -80,10 +81,10 @@ final class WatchClusterTest {
 
     @Test
     void shouldDeliverAtEveryMember() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3)) {
             cluster.leader();
             List<Watching> all = new ArrayList<>();
-            for (SimCluster.Member member : cluster.members) {
+            for (Member member : cluster.members) {
                 Watching watching = new Watching();
                 watching.start(member, 2);
                 all.add(watching);
@@ -100,8 +101,8 @@ final class WatchClusterTest {
 
     @Test
     void shouldResumeAtAnotherMemberWhenTheLeaderIsKilled() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member first = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member first = cluster.leader();
             Watching watching = new Watching();
             watching.start(first, 2);
             for (int i = 0; i < 20; i++) {
@@ -109,7 +110,7 @@ final class WatchClusterTest {
             }
             cluster.round();
             watching.take();
-            SimCluster.Member witness = cluster.follower();
+            Member witness = cluster.follower();
             first.kill();
             watching.start(witness, watching.nextRevision);
             for (int i = 0; i < 20; i++) {
@@ -125,7 +126,7 @@ final class WatchClusterTest {
         Cut cut = new Cut();
         try (SimCluster cluster = new SimCluster(3, cut)) {
             cluster.leader();
-            SimCluster.Member watched = cluster.follower();
+            Member watched = cluster.follower();
             Watching watching = new Watching();
             watching.start(watched, 2);
             for (int i = 0; i < 10; i++) {
@@ -139,7 +140,7 @@ final class WatchClusterTest {
             }
             cut.memberId = 0;
             cluster.until("caught up", () -> watching.hasUpTo(11 + puts));
-            assertTrue(watched.node.machine().installedIndex() > 0, "a snapshot was installed");
+            assertTrue(watched.machine().installedIndex() > 0, "a snapshot was installed");
             watching.check(11 + puts);
         }
     }

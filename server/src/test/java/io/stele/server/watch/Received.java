@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.model.Reply.Pair;
+import io.stele.machine.model.ReplyCodec;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.codec.ErrorReplyDecoder;
-import io.stele.transport.codec.KeyValueDecoder;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventDecoder;
@@ -180,25 +180,8 @@ public final class Received {
         return new Event(
                 pair,
                 isDeletion,
-                hasPrevious ? previous(frame) : null,
+                hasPrevious ? new ReplyCodec().pair(frame) : null,
                 event.flags().entered(),
                 event.flags().left());
-    }
-
-    private static Pair previous(MessageSequence frame) {
-        frame.next(KeyValueDecoder.TEMPLATE_ID);
-        KeyValueDecoder pair =
-                new KeyValueDecoder().wrap(frame.buffer(), frame.bodyOffset(), frame.blockLength(), frame.version());
-        byte[] key = new byte[pair.keyLength()];
-        pair.getKey(key, 0, key.length);
-        byte[] value = new byte[pair.valueLength()];
-        pair.getValue(value, 0, value.length);
-        return new Pair(
-                new String(key, ISO_8859_1),
-                new String(value, ISO_8859_1),
-                pair.createRevision(),
-                pair.modRevision(),
-                pair.version(),
-                pair.lease());
     }
 }

@@ -14,17 +14,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** One test for each behaviour of etcd's watches. */
 class WatchHubTest {
+    @AutoClose
     private WatchFixture fixture = new WatchFixture();
-
-    @AfterEach
-    void close() {
-        fixture.close();
-    }
 
     private void limits(WatchLimits limits) {
         fixture.close();
@@ -306,8 +302,7 @@ class WatchHubTest {
     void shouldDeliverATransactionInOneFrameWhereItsKeysAreWatchedAlike() {
         fixture.create(1, 7, "a", "z", 0);
         int frames = fixture.received(1).frameCount;
-        fixture.apply(new Request.Txn(
-                List.of(), List.of(Request.put("a", "1"), Request.put("b", "2"), Request.put("c", "3")), List.of()));
+        fixture.apply(Request.txn(Request.put("a", "1"), Request.put("b", "2"), Request.put("c", "3")));
         fixture.deliver();
         assertEquals(frames + 1, fixture.received(1).frameCount);
         assertEquals(3, fixture.watch(1, 7).revisions.get(2L).size());
@@ -317,8 +312,7 @@ class WatchHubTest {
     void shouldKeepATransactionTogetherWhereWatchesDiffer() {
         fixture.create(1, 7, "a", "z", 0);
         fixture.create(1, 8, "b", "", 0);
-        fixture.apply(new Request.Txn(
-                List.of(), List.of(Request.put("a", "1"), Request.put("b", "2"), Request.put("c", "3")), List.of()));
+        fixture.apply(Request.txn(Request.put("a", "1"), Request.put("b", "2"), Request.put("c", "3")));
         fixture.deliver();
         assertEquals(3, fixture.watch(1, 7).revisions.get(2L).size());
         assertEquals(1, fixture.watch(1, 8).revisions.get(2L).size());
@@ -331,8 +325,7 @@ class WatchHubTest {
         fixture.create(1, 7, "k", "l", 0);
         String value = "v".repeat(700);
         for (int i = 0; i < 2; i++) {
-            fixture.apply(
-                    new Request.Txn(List.of(), List.of(Request.put("k1", value), Request.put("k2", value)), List.of()));
+            fixture.apply(Request.txn(Request.put("k1", value), Request.put("k2", value)));
         }
         AtomicInteger frames = new AtomicInteger();
         fixture.connection(1).takesFrame = () -> frames.getAndIncrement() == 0;

@@ -229,7 +229,7 @@ final class DiagnosticsTest {
             assertEquals("ok", cluster.leader().putNow("key", "value"));
             cluster.rounds(6000);
             member.start();
-            cluster.until("ready", () -> member.node.status().ready());
+            cluster.untilReady(member);
         }
         find(Level.INFO, ".* cause: leadership transfer, because the leader is shutting down");
         assertEquals(List.of(), lines(Level.WARN));

@@ -9,15 +9,16 @@ import io.stele.machine.StateCheck;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,212 +28,194 @@ final class CorruptionCheckTest {
     private static final int KEYS = 0;
     private static final int VERSION = 16;
 
+    @AutoClose
+    private final SimCluster cluster = new SimCluster(3);
+
     @Test
     void shouldCompareStatesAsLongAsEntriesAreApplied() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            cluster.rounds(1000);
-            long before = leader.node.nodeAgent().auditCount();
-            for (int i = 0; i < 50; i++) {
-                assertEquals("ok", leader.putNow("a", "" + i));
-                cluster.rounds(10);
-            }
-            long after = leader.node.nodeAgent().auditCount();
-            assertTrue(after - before >= 10, "rounds: " + (after - before));
-            cluster.rounds(1000);
-            long atRest = leader.node.nodeAgent().auditCount();
-            cluster.rounds(1000);
-            assertEquals(atRest, leader.node.nodeAgent().auditCount(), "an idle cluster has nothing to compare");
+        Member leader = cluster.leader();
+        cluster.rounds(1000);
+        long before = leader.node.nodeAgent().auditCount();
+        for (int i = 0; i < 50; i++) {
+            assertEquals("ok", leader.putNow("a", "" + i));
+            cluster.rounds(10);
         }
+        long after = leader.node.nodeAgent().auditCount();
+        assertTrue(after - before >= 10, "rounds: " + (after - before));
+        cluster.rounds(1000);
+        long atRest = leader.node.nodeAgent().auditCount();
+        cluster.rounds(1000);
+        assertEquals(atRest, leader.node.nodeAgent().auditCount(), "an idle cluster has nothing to compare");
     }
 
     @Test
     void shouldFenceADivergedFollowerUntilItHasInstalledASnapshot() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.expectsFences = true;
-            SimCluster.Member leader = filled(cluster);
-            SimCluster.Member odd = cluster.follower();
-            damage(odd, 1);
-            cluster.until("led", () -> odd.node.status().ready());
-            assertEquals("ok", leader.putNow("k", "2"));
-            cluster.until("fenced", odd.node::isFenced);
-            assertFalse(odd.node.status().ready());
-            assertEquals("etcdserver: unhealthy cluster", odd.getNow("k", true));
-            assertEquals("ok", leader.putNow("k", "3"), "the other members keep serving");
-            cluster.until("healed", () -> !odd.node.isFenced());
-            assertConsistent(cluster, odd, leader);
-            assertEquals("3", odd.getNow("k", false));
-            assertEquals("ok", odd.putNow("k", "4"));
-            assertEquals(1, odd.node.fencedCount());
-        }
+        cluster.expectsFences = true;
+        Member leader = filled();
+        Member odd = cluster.follower();
+        damage(odd, 1);
+        cluster.untilReady(odd);
+        assertEquals("ok", leader.putNow("k", "2"));
+        cluster.until("fenced", odd.node::isFenced);
+        assertFalse(odd.node.status().ready());
+        assertEquals("etcdserver: unhealthy cluster", odd.getNow("k", true));
+        assertEquals("ok", leader.putNow("k", "3"), "the other members keep serving");
+        cluster.until("healed", () -> !odd.node.isFenced());
+        assertConsistent(odd, leader);
+        assertEquals("3", odd.getNow("k", false));
+        assertEquals("ok", odd.putNow("k", "4"));
+        assertEquals(1, odd.node.fencedCount());
     }
 
     @Test
     void shouldFenceADivergedLeader() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.expectsFences = true;
-            SimCluster.Member odd = filled(cluster);
-            damage(odd, 1);
-            cluster.leader();
-            cluster.until("led", () -> odd.node.status().ready());
-            for (int i = 0; !odd.isLeader(); i++) {
-                assertTrue(i < 20, "leads");
-                cluster.leader().moveLeader(odd.id());
-                cluster.rounds(200);
-            }
-            odd.putNow("k", "2");
-            cluster.until("fenced", odd.node::isFenced);
-            cluster.until("another member leads", () -> cluster.leader() != odd);
-            cluster.until("healed", () -> !odd.node.isFenced());
-            SimCluster.Member next = cluster.leader();
-            assertEquals("ok", next.putNow("k", "3"));
-            assertConsistent(cluster, odd, next);
+        cluster.expectsFences = true;
+        Member odd = filled();
+        damage(odd, 1);
+        cluster.leader();
+        cluster.untilReady(odd);
+        for (int i = 0; !odd.isLeader(); i++) {
+            assertTrue(i < 20, "leads");
+            cluster.leader().moveLeader(odd.id());
+            cluster.rounds(200);
         }
+        odd.putNow("k", "2");
+        cluster.until("fenced", odd.node::isFenced);
+        cluster.until("another member leads", () -> cluster.leader() != odd);
+        cluster.until("healed", () -> !odd.node.isFenced());
+        Member next = cluster.leader();
+        assertEquals("ok", next.putNow("k", "3"));
+        assertConsistent(odd, next);
     }
 
     @Test
     void shouldStayFencedAcrossARestart() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.expectsFences = true;
-            SimCluster.Member leader = filled(cluster);
-            SimCluster.Member odd = cluster.follower();
-            damage(odd, 1);
-            cluster.until("led", () -> odd.node.status().ready());
-            leader.putNow("k", "2");
-            cluster.until("fenced", odd.node::isFenced);
-            odd.kill();
-            odd.start();
-            assertTrue(odd.node.isFenced());
-            cluster.until("healed", () -> !odd.node.isFenced());
-            assertConsistent(cluster, odd, leader);
-            odd.kill();
-            odd.start();
-            assertFalse(odd.node.isFenced());
-        }
+        cluster.expectsFences = true;
+        Member leader = filled();
+        Member odd = cluster.follower();
+        damage(odd, 1);
+        cluster.untilReady(odd);
+        leader.putNow("k", "2");
+        cluster.until("fenced", odd.node::isFenced);
+        odd.killAndStart();
+        assertTrue(odd.node.isFenced());
+        cluster.until("healed", () -> !odd.node.isFenced());
+        assertConsistent(odd, leader);
+        odd.killAndStart();
+        assertFalse(odd.node.isFenced());
     }
 
     /** Afterwards all members' states differ. */
-    private static List<SimCluster.Member> damageOthers(SimCluster cluster, SimCluster.Member leader) {
-        List<SimCluster.Member> others =
-                cluster.members.stream().filter(m -> m != leader).toList();
+    private List<Member> damageOthers(Member leader) {
+        List<Member> others = cluster.others(leader);
         damage(others.get(0), 1);
-        cluster.until("led", () -> others.get(0).node.status().ready());
+        cluster.untilReady(others.get(0));
         damage(others.get(1), 2);
-        cluster.until("led", () -> others.get(1).node.status().ready());
+        cluster.untilReady(others.get(1));
         return others;
     }
 
     @Test
     void shouldRefuseEverywhereWhenNoMajorityAgrees() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.expectsFences = true;
-            SimCluster.Member leader = filled(cluster);
-            List<SimCluster.Member> others = damageOthers(cluster, leader);
-            cluster.leader().put(1, "k", "2");
-            cluster.until("corrupt", () -> cluster.members.stream().allMatch(m -> m.node.isClusterCorrupt()));
-            for (SimCluster.Member member : cluster.members) {
-                cluster.rounds(100);
-                while (member.receive() != null) {
-                    // lets the requests in flight finish
-                }
-                assertEquals("etcdserver: corrupt cluster", member.getNow("k", true), member.name);
+        cluster.expectsFences = true;
+        Member leader = filled();
+        List<Member> others = damageOthers(leader);
+        cluster.leader().put(1, "k", "2");
+        cluster.until("corrupt", () -> cluster.members.stream().allMatch(m -> m.node.isClusterCorrupt()));
+        for (Member member : cluster.members) {
+            cluster.rounds(100);
+            while (member.receive() != null) {
+                // lets the requests in flight finish
             }
-            assertEquals("ok", cluster.leader().change(4, others.get(0).id(), ""));
-            cluster.rounds(1000);
-            assertEquals("ok", cluster.leader().change(4, others.get(1).id(), ""));
-            cluster.until("serves", () -> !leader.node.isClusterCorrupt());
-            assertEquals("2", leader.getNow("k", false));
+            assertEquals("etcdserver: corrupt cluster", member.getNow("k", true), member.name);
         }
+        assertEquals("ok", cluster.leader().change(4, others.get(0).id(), ""));
+        cluster.rounds(1000);
+        assertEquals("ok", cluster.leader().change(4, others.get(1).id(), ""));
+        cluster.until("serves", () -> !leader.node.isClusterCorrupt());
+        assertEquals("2", leader.getNow("k", false));
     }
 
     /** A snapshot is only a copy, so it must not create a majority. Only the operator knows which state is correct. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotLetASnapshotCreateAMajority(boolean oddLeads) {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.expectsFences = true;
-            SimCluster.Member consistent = filled(cluster);
-            List<SimCluster.Member> others =
-                    cluster.members.stream().filter(m -> m != consistent).toList();
-            SimCluster.Member odd = others.get(0);
-            SimCluster.Member empty = others.get(1);
-            empty.kill();
-            List.copyOf(empty.disk.names()).forEach(empty.disk::lose);
-            for (int i = 0; consistent.node.log().firstIndex() == 1; i++) {
-                assertTrue(i < 200, "the log begins later");
-                assertEquals("ok", consistent.putNow("b", "x".repeat(50_000)));
-            }
-            damage(odd, 1);
-            while (!consistent.isLeader()) {
-                cluster.leader().moveLeader(consistent.id());
-                cluster.rounds(200);
-            }
-            consistent.put(1, "k", "2");
-            cluster.until("corrupt", () -> consistent.node.isClusterCorrupt() && odd.node.isClusterCorrupt());
-            cluster.until("answered", () -> consistent.receive() != null);
-            empty.start();
-            cluster.rounds(5000);
-            assertEquals(0, empty.node.machine().keyCount());
-            assertTrue(consistent.node.isClusterCorrupt());
-            assertFalse(odd.node.isFenced());
-
-            while (oddLeads && !odd.isLeader()) {
-                cluster.leader().moveLeader(odd.id());
-                cluster.rounds(200);
-            }
-            assertEquals("ok", consistent.change(MemberRequests.REMOVE, odd.id(), ""));
-            cluster.until("serves", () -> !consistent.node.isClusterCorrupt());
-            cluster.until(
-                    "the snapshot is installed", () -> empty.node.machine().keyCount() == 22);
-            assertEquals("2", consistent.getNow("k", false));
+        cluster.expectsFences = true;
+        Member consistent = filled();
+        List<Member> others = cluster.others(consistent);
+        Member odd = others.get(0);
+        Member empty = others.get(1);
+        empty.kill();
+        List.copyOf(empty.disk.names()).forEach(empty.disk::lose);
+        for (int i = 0; consistent.node.log().firstIndex() == 1; i++) {
+            assertTrue(i < 200, "the log begins later");
+            assertEquals("ok", consistent.putNow("b", "x".repeat(50_000)));
         }
+        damage(odd, 1);
+        while (!consistent.isLeader()) {
+            cluster.leader().moveLeader(consistent.id());
+            cluster.rounds(200);
+        }
+        consistent.put(1, "k", "2");
+        cluster.until("corrupt", () -> consistent.node.isClusterCorrupt() && odd.node.isClusterCorrupt());
+        cluster.until("answered", () -> consistent.receive() != null);
+        empty.start();
+        cluster.rounds(5000);
+        assertEquals(0, empty.machine().keyCount());
+        assertTrue(consistent.node.isClusterCorrupt());
+        assertFalse(odd.node.isFenced());
+
+        while (oddLeads && !odd.isLeader()) {
+            cluster.leader().moveLeader(odd.id());
+            cluster.rounds(200);
+        }
+        assertEquals("ok", consistent.change(MemberRequests.REMOVE, odd.id(), ""));
+        cluster.until("serves", () -> !consistent.node.isClusterCorrupt());
+        cluster.until("the snapshot is installed", () -> empty.machine().keyCount() == 22);
+        assertEquals("2", consistent.getNow("k", false));
     }
 
     /** A fenced member's digest is known to be wrong, and must not count against the others. */
     @Test
     void shouldIgnoreTheDigestOfAFencedMember() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.expectsFences = true;
-            SimCluster.Member leader = filled(cluster);
-            SimCluster.Member odd = cluster.follower();
-            damage(odd, 1);
-            cluster.until("led", () -> odd.node.status().ready());
-            odd.disk.quota(odd.disk.usedBytes()); // no space for a snapshot, so the member stays fenced
-            assertEquals("ok", leader.putNow("k", "2"));
-            cluster.until("fenced", odd.node::isFenced);
-            SimCluster.Member third = cluster.beside(leader, odd);
-            third.kill();
-            cluster.rounds(4000);
-            assertFalse(leader.node.isClusterCorrupt());
-            assertEquals("2", leader.getNow("k", false));
-        }
+        cluster.expectsFences = true;
+        Member leader = filled();
+        Member odd = cluster.follower();
+        damage(odd, 1);
+        cluster.untilReady(odd);
+        odd.disk.quota(odd.disk.usedBytes()); // no space for a snapshot, so the member stays fenced
+        assertEquals("ok", leader.putNow("k", "2"));
+        cluster.until("fenced", odd.node::isFenced);
+        Member third = cluster.beside(leader, odd);
+        third.kill();
+        cluster.rounds(4000);
+        assertFalse(leader.node.isClusterCorrupt());
+        assertEquals("2", leader.getNow("k", false));
     }
 
     /** Clients cannot renew their leases while all requests are refused. */
     @Test
     void shouldNotExpireLeasesWhileTheClusterRefusesRequests() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            cluster.expectsFences = true;
-            SimCluster.Member leader = filled(cluster);
-            List<SimCluster.Member> others = damageOthers(cluster, leader);
-            assertEquals(3, ((Reply.LeaseGrant) cluster.leader().ask(new Request.LeaseGrant(7, 3))).ttl());
-            cluster.leader().put(1, "k", "2");
-            cluster.until("corrupt", () -> cluster.members.stream().allMatch(m -> m.node.isClusterCorrupt()));
-            cluster.rounds(4000);
-            for (SimCluster.Member other : others) {
-                assertEquals("ok", cluster.leader().change(4, other.id(), ""));
-                cluster.rounds(500);
-            }
-            cluster.until("serves", () -> !leader.node.isClusterCorrupt());
-            cluster.rounds(1200); // overdue leases expire once the alarm is disarmed
-            assertEquals(1, leader.node.machine().leases().count());
-            cluster.rounds(3000);
-            assertEquals(0, leader.node.machine().leases().count());
+        cluster.expectsFences = true;
+        Member leader = filled();
+        List<Member> others = damageOthers(leader);
+        assertEquals(3, ((Reply.LeaseGrant) cluster.leader().ask(new Request.LeaseGrant(7, 3))).ttl());
+        cluster.leader().put(1, "k", "2");
+        cluster.until("corrupt", () -> cluster.members.stream().allMatch(m -> m.node.isClusterCorrupt()));
+        cluster.rounds(4000);
+        for (Member other : others) {
+            assertEquals("ok", cluster.leader().change(4, other.id(), ""));
+            cluster.rounds(500);
         }
+        cluster.until("serves", () -> !leader.node.isClusterCorrupt());
+        cluster.rounds(1200); // overdue leases expire once the alarm is disarmed
+        assertEquals(1, leader.machine().leases().count());
+        cluster.rounds(3000);
+        assertEquals(0, leader.machine().leases().count());
     }
 
-    private static SimCluster.Member filled(SimCluster cluster) {
-        SimCluster.Member leader = cluster.leader();
+    private Member filled() {
+        Member leader = cluster.leader();
         for (int i = 0; i < 20; i++) {
             assertEquals("ok", leader.putNow("a" + i, "x".repeat(100)));
         }
@@ -242,17 +225,15 @@ final class CorruptionCheckTest {
     }
 
     /** Changes the last key's version in a way that no checksum detects. */
-    private static void damage(SimCluster.Member member, int versions) {
+    private static void damage(Member member, int versions) {
         member.stop();
         FileStore files = member.disk.mount();
         try (PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(1024 * 1024))) {
             BTree keys = store.tree(KEYS);
             Cursor cursor = keys.cursor();
             assertTrue(cursor.last());
-            byte[] key = new byte[cursor.key().length()];
-            cursor.key().buffer().getBytes(cursor.key().offset(), key);
-            UnsafeBuffer value = new UnsafeBuffer(new byte[cursor.value().length()]);
-            value.putBytes(0, cursor.value().buffer(), cursor.value().offset(), value.capacity());
+            byte[] key = cursor.key().toByteArray();
+            UnsafeBuffer value = new UnsafeBuffer(cursor.value().toByteArray());
             value.putLong(VERSION, value.getLong(VERSION) + versions);
             keys.put(new UnsafeBuffer(key), 0, key.length, value, 0, value.capacity(), true);
             store.checkpoint();
@@ -261,14 +242,11 @@ final class CorruptionCheckTest {
         member.start();
     }
 
-    private static void assertConsistent(SimCluster cluster, SimCluster.Member healed, SimCluster.Member other) {
-        cluster.until(
-                "caught up",
-                () -> healed.node.machine().appliedIndex()
-                        == other.node.machine().appliedIndex());
-        assertEquals(other.node.machine().digestLow(), healed.node.machine().digestLow());
-        assertEquals(other.node.machine().digestHigh(), healed.node.machine().digestHigh());
-        assertEquals(List.of(), StateCheck.run(healed.node.machine()));
-        assertNotEquals(0, healed.node.machine().appliedIndex());
+    private void assertConsistent(Member healed, Member other) {
+        cluster.untilCaughtUp(healed, other);
+        assertEquals(other.machine().digestLow(), healed.machine().digestLow());
+        assertEquals(other.machine().digestHigh(), healed.machine().digestHigh());
+        assertEquals(List.of(), StateCheck.run(healed.machine()));
+        assertNotEquals(0, healed.machine().appliedIndex());
     }
 }

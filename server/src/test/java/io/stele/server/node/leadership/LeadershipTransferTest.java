@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,10 +24,10 @@ final class LeadershipTransferTest {
     @CsvSource({"true,0,false", "false,0,false", "true,200,false", "false,200,false", "true,0,true", "false,0,true"})
     void shouldHandOverToTheMemberThatStays(boolean isFirstStopping, int headStartRounds, boolean isOtherWarmingUp) {
         try (SimCluster cluster = new SimCluster(3, REPORTS_CLOSED_PORTS)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member first = cluster.follower();
-            SimCluster.Member stopping = isFirstStopping ? first : cluster.beside(leader, first);
-            SimCluster.Member staying = cluster.beside(leader, stopping);
+            Member leader = cluster.leader();
+            Member first = cluster.follower();
+            Member stopping = isFirstStopping ? first : cluster.beside(leader, first);
+            Member staying = cluster.beside(leader, stopping);
             assertEquals("ok", leader.putNow("a", "1"));
             staying.node.warmUp().warmingUp(isOtherWarmingUp);
             cluster.rounds(200);
@@ -46,10 +47,10 @@ final class LeadershipTransferTest {
     @CsvSource({"true", "false"})
     void shouldGiveUpAtOnceATransferToAMemberThatHasStopped(boolean isFirstStopped) {
         try (SimCluster cluster = new SimCluster(3, REPORTS_CLOSED_PORTS)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member first = cluster.follower();
-            SimCluster.Member stopped = isFirstStopped ? first : cluster.beside(leader, first);
-            SimCluster.Member staying = cluster.beside(leader, stopped);
+            Member leader = cluster.leader();
+            Member first = cluster.follower();
+            Member stopped = isFirstStopped ? first : cluster.beside(leader, first);
+            Member staying = cluster.beside(leader, stopped);
             assertEquals("ok", leader.putNow("a", "1"));
             cluster.rounds(200);
 

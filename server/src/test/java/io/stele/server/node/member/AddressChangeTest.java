@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +20,9 @@ final class AddressChangeTest implements SimPeerFaults {
     private static final String HOST = "moved";
     private static final String URL = "http://moved:2380";
 
+    @AutoClose
     private SimCluster cluster;
+
     private long movedId;
     /** A member that looks connected, but gets no frames from the moved one. */
     private long deafId;
@@ -36,16 +39,11 @@ final class AddressChangeTest implements SimPeerFaults {
         return from == movedId && to == deafId ? -1 : 0;
     }
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
-
     @ParameterizedTest
     @CsvSource({"2,false", "2,true", "3,false", "3,true", "5,false"})
     void shouldServeAndUpdateItsOwnPeerUrl(int count, boolean wasLeader) {
         start(count);
-        SimCluster.Member moved = wasLeader ? cluster.leader() : cluster.follower();
+        Member moved = wasLeader ? cluster.leader() : cluster.follower();
 
         move(moved);
         cluster.until("it has a leader", () -> moved.node.raft().leaderId() != 0);
@@ -55,16 +53,16 @@ final class AddressChangeTest implements SimPeerFaults {
         assertEquals("ok", moved.putNow("b", "2"));
         assertEquals(
                 List.of(URL),
-                cluster.leader().node.machine().members().member(movedId).peerUrls());
+                cluster.leader().machine().members().member(movedId).peerUrls());
     }
 
     /** The original may be running beside the member that is down, and the two would make a quorum of their own. */
     @Test
     void shouldNotAnnounceItselfWhileTooFewVotersAreReachable() {
         start(3);
-        SimCluster.Member leader = cluster.leader();
-        SimCluster.Member moved = cluster.follower();
-        SimCluster.Member down = cluster.beside(leader, moved);
+        Member leader = cluster.leader();
+        Member moved = cluster.follower();
+        Member down = cluster.beside(leader, moved);
         down.kill();
 
         move(moved);
@@ -78,8 +76,8 @@ final class AddressChangeTest implements SimPeerFaults {
     @Test
     void shouldNotCompleteAQuorumBeforeEnoughVotersHaveAcknowledgedIt() {
         start(3);
-        SimCluster.Member leader = cluster.leader();
-        SimCluster.Member moved = cluster.follower();
+        Member leader = cluster.leader();
+        Member moved = cluster.follower();
         deafId = cluster.beside(leader, moved).id();
 
         move(moved);
@@ -90,15 +88,15 @@ final class AddressChangeTest implements SimPeerFaults {
         assertTrue(leader.node.raft().matchIndex(movedId) < leader.node.raft().commitIndex());
 
         deafId = 0;
-        cluster.until("it has caught up", () -> moved.node.machine().keyCount() == 2);
+        cluster.until("it has caught up", () -> moved.machine().keyCount() == 2);
     }
 
     /** After 'member update', the flag often keeps the old URL. */
     @Test
     void shouldIgnoreAnOutdatedAdvertisedUrlWhileItsPeersReachIt() {
         start(3);
-        SimCluster.Member leader = cluster.leader();
-        SimCluster.Member member = cluster.follower();
+        Member leader = cluster.leader();
+        Member member = cluster.follower();
         cluster.beside(leader, member).kill();
 
         member.stop();
@@ -116,14 +114,14 @@ final class AddressChangeTest implements SimPeerFaults {
         cluster.rounds(100);
     }
 
-    private void move(SimCluster.Member member) {
+    private void move(Member member) {
         movedId = member.id();
         member.stop();
         member.peerHost = HOST;
         member.start();
     }
 
-    private boolean follows(SimCluster.Member peer) {
+    private boolean follows(Member peer) {
         return peer.addresses.get(movedId).host().equals(HOST);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.sim.SimPeerFaults;
@@ -14,22 +15,19 @@ import org.junit.jupiter.api.Test;
 /** A member that was down while another was added accepts the new member once its known peers announce it. */
 final class ProvisionalPeersTest {
     /** Adds a fourth member and makes it the leader. Returns the member that was down meanwhile and still is. */
-    private static SimCluster.Member fourthLeads(SimCluster cluster) {
+    private static Member fourthLeads(SimCluster cluster) {
         cluster.rules = new MemberRules(1, false); // the strict check adds no learner while a voter is down
-        for (SimCluster.Member member : cluster.members) {
-            member.stop();
-            member.start();
-        }
-        SimCluster.Member leader = cluster.leader();
-        SimCluster.Member away = cluster.follower();
+        cluster.members.forEach(Member::restart);
+        Member leader = cluster.leader();
+        Member away = cluster.follower();
         assertEquals("ok", leader.putNow("a", "1"));
         away.kill();
         assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
         long id = leader.idOf("m4");
-        SimCluster.Member fourth = cluster.join("m4", id);
+        Member fourth = cluster.join("m4", id);
         cluster.until(
                 "the new member has installed a snapshot",
-                () -> fourth.node.machine().keyCount() == 1);
+                () -> fourth.machine().keyCount() == 1);
         cluster.until("promoted", () -> "ok".equals(cluster.leader().change(MemberRequests.PROMOTE, id, "")));
         cluster.until(
                 "the new member can campaign",
@@ -43,14 +41,14 @@ final class ProvisionalPeersTest {
 
     @Test
     void shouldFollowALeaderThatJoinedWhileItWasDown() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member away = fourthLeads(cluster);
-            SimCluster.Member fourth = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member away = fourthLeads(cluster);
+            Member fourth = cluster.leader();
             long term = fourth.node.raft().term();
             away.start();
-            assertFalse(away.node.machine().members().membership().contains(fourth.id()));
-            cluster.until("the member has caught up", () -> away.node.machine().keyCount() == 2);
-            assertTrue(away.node.machine().members().membership().contains(fourth.id()));
+            assertFalse(away.machine().members().membership().contains(fourth.id()));
+            cluster.until("the member has caught up", () -> away.machine().keyCount() == 2);
+            assertTrue(away.machine().members().membership().contains(fourth.id()));
             assertTrue(fourth.isLeader());
             assertEquals(term, fourth.node.raft().term(), "no election was needed");
             assertEquals("2", away.getNow("b", false));
@@ -68,8 +66,8 @@ final class ProvisionalPeersTest {
             }
         };
         try (SimCluster cluster = new SimCluster(3, networkFaults)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member away = cluster.follower();
+            Member leader = cluster.leader();
+            Member away = cluster.follower();
             long id = away.id();
             away.kill();
             assertEquals("ok", leader.change(MemberRequests.UPDATE, leader.id(), "http://moved:2380"));
@@ -78,8 +76,7 @@ final class ProvisionalPeersTest {
             away.start();
             PeerAddress moved = new PeerAddress("moved", 2380);
             cluster.until("URL learned", () -> moved.equals(away.addresses.get(leader.id())));
-            assertTrue(
-                    away.node.machine().appliedIndex() < leader.node.machine().appliedIndex());
+            assertTrue(away.machine().appliedIndex() < leader.machine().appliedIndex());
             cutOff[0] = 0;
             assertEquals("ok", away.putNow("a", "1"));
             assertEquals(moved, away.addresses.get(leader.id()));
@@ -88,14 +85,14 @@ final class ProvisionalPeersTest {
 
     @Test
     void shouldDropAProvisionalPeerOnceItsEntryIsApplied() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member away = fourthLeads(cluster);
-            SimCluster.Member fourth = cluster.leader();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member away = fourthLeads(cluster);
+            Member fourth = cluster.leader();
             away.start();
-            cluster.until("the member has caught up", () -> away.node.machine().keyCount() == 2);
+            cluster.until("the member has caught up", () -> away.machine().keyCount() == 2);
             cluster.rounds(5_000);
             assertEquals("ok", away.putNow("c", "3"));
-            SimCluster.Member other = cluster.members.stream()
+            Member other = cluster.members.stream()
                     .filter(member -> member != away && member != fourth)
                     .findFirst()
                     .orElseThrow();

@@ -12,10 +12,9 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,13 +23,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FairShareTest {
     private static final int FLOOD = 1000;
 
-    private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
-    private final Member leader = cluster.leader();
+    @AutoClose
+    private final SimCluster cluster = new SimCluster(3);
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final Member leader = cluster.leader();
 
     private static SimClient connect(Member member, String host) {
         return member.connect().caller(new Caller("", "", host + ":1", false));
@@ -42,9 +38,7 @@ class FairShareTest {
     }
 
     private DirectBuffer next(SimClient client) {
-        byte[][] frame = new byte[1][];
-        cluster.until("a reply", () -> (frame[0] = client.receive()) != null);
-        UnsafeBuffer reply = new UnsafeBuffer(frame[0]);
+        UnsafeBuffer reply = cluster.next(client);
         assertNull(AuthRequests.error(reply));
         return reply;
     }

@@ -6,27 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.AuthRequests;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.envelope.Envelope;
-import io.stele.transport.codec.CompactRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Followers forward their clients' requests over a network that repeats, delays and drops frames. */
 final class ForwardedRequestsTest {
     private static final int WRITES = 50;
-
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
     @Test
     void shouldApplyARepeatedRequestOnce() {
@@ -58,14 +55,14 @@ final class ForwardedRequestsTest {
 
     private static void checkEachWriteIsOneRevision(SimPeerFaults networkFaults) {
         try (SimCluster cluster = new SimCluster(3, networkFaults)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member follower = cluster.follower();
-            long before = leader.node.machine().revision();
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            long before = leader.machine().revision();
             for (int i = 0; i < WRITES; i++) {
                 assertEquals("ok", follower.putNow("key", "value " + i));
             }
             cluster.rounds(100);
-            assertEquals(WRITES, leader.node.machine().revision() - before);
+            assertEquals(WRITES, leader.machine().revision() - before);
         }
     }
 
@@ -73,7 +70,7 @@ final class ForwardedRequestsTest {
     void shouldQueueWritesInOrderWhileTheLinkToTheLeaderIsBackPressured() {
         BackPressure backPressure = new BackPressure();
         try (SimCluster cluster = new SimCluster(3, backPressure)) {
-            SimCluster.Member follower = cluster.follower();
+            Member follower = cluster.follower();
             backPressure.isJammed = true;
             for (int i = 1; i <= 5; i++) {
                 follower.put(i, "key", "value " + i);
@@ -93,7 +90,7 @@ final class ForwardedRequestsTest {
     void shouldApplyBackPressureInsteadOfRefusingWhenTheQueueIsFull() {
         BackPressure backPressure = new BackPressure();
         try (SimCluster cluster = new SimCluster(3, backPressure)) {
-            SimCluster.Member follower = cluster.follower();
+            Member follower = cluster.follower();
             backPressure.isJammed = true;
             String value = "v".repeat(50_000);
             int count = HeldRequests.BYTES_MAX / value.length() + 1;
@@ -117,7 +114,7 @@ final class ForwardedRequestsTest {
     void shouldTimeOutWritesWhileTheLinkToTheLeaderIsBackPressured() {
         BackPressure backPressure = new BackPressure();
         try (SimCluster cluster = new SimCluster(3, backPressure)) {
-            SimCluster.Member follower = cluster.follower();
+            Member follower = cluster.follower();
             backPressure.isJammed = true;
             long beforeNs = cluster.nowNs;
             assertEquals("etcdserver: request timed out", follower.putNow("key", "value"));
@@ -139,21 +136,17 @@ final class ForwardedRequestsTest {
     /** Each member waits for its own physical compaction, because a reader may delay the leader's. */
     @Test
     void shouldReplyToAPhysicalCompactionOnceTheForwardingMemberHasSwept() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
-            SimCluster.Member leader = cluster.leader();
-            SimCluster.Member follower = cluster.follower();
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
             assertEquals("ok", leader.putNow("a", "1"));
             assertEquals("ok", leader.putNow("b", "1"));
-            assertNotNull(openScan(leader.node.machine()));
+            assertNotNull(openScan(leader.machine()));
             assertEquals("ok", leader.putNow("a", "2"));
-            long revision = leader.node.machine().revision();
-            CompactRequestEncoder request =
-                    new CompactRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-            request.correlationId(7).sessionId(0).sequence(0).revision(revision);
-            request.flags().clear().physical(true);
-            assertEquals("ok", follower.sendNow(buffer, request.limit()));
-            assertTrue(follower.node.machine().isPhysicallyCompacted(revision));
-            assertFalse(leader.node.machine().isPhysicallyCompacted(revision));
+            long revision = leader.machine().revision();
+            assertEquals("ok", follower.sendNow(AuthRequests.of(new Request.Compact(revision, true))));
+            assertTrue(follower.machine().isPhysicallyCompacted(revision));
+            assertFalse(leader.machine().isPhysicallyCompacted(revision));
         }
     }
 

@@ -14,11 +14,10 @@ import io.stele.transport.ApiError;
 import io.stele.transport.codec.HashKvReplyDecoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,17 +26,14 @@ class MaintenanceRulesTest {
     private static final int ADD_LEARNER = 2;
     private static final int PROMOTE = 3;
 
-    private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
+    @AutoClose
+    private final SimCluster cluster = new SimCluster(3);
+
     private final Member leader = cluster.leader();
 
     @BeforeEach
     void settle() {
         cluster.rounds(200);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test

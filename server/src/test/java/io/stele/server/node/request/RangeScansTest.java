@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.CancelRequestEncoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.RangeReplyDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +36,11 @@ final class RangeScansTest {
     private final Long2LongHashMap pairs = new Long2LongHashMap(0);
     private final Long2LongHashMap errors = new Long2LongHashMap(0);
     private final Long2LongHashMap ended = new Long2LongHashMap(0);
+
+    @AutoClose
     private SimCluster cluster;
-    private SimCluster.Member member;
+
+    private Member member;
 
     @BeforeEach
     void fill() {
@@ -45,16 +48,11 @@ final class RangeScansTest {
     }
 
     private void fill(int members) {
-        cluster = new SimCluster(members, SimPeerFaults.FAIR);
+        cluster = new SimCluster(members);
         member = cluster.leader();
         for (int i = 0; i < PAIRS; i++) {
             assertEquals("ok", member.putNow("key " + i, "v".repeat(1024)));
         }
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     /**
@@ -178,7 +176,7 @@ final class RangeScansTest {
         cluster.close();
         fill(3);
         member = cluster.follower();
-        cluster.until("caught up", () -> member.node.machine().revision() > PAIRS);
+        cluster.until("caught up", () -> member.machine().revision() > PAIRS);
         for (int i = 1; i <= LISTS; i++) {
             sendList(i);
         }
