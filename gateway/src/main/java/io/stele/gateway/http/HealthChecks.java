@@ -211,18 +211,12 @@ final class HealthChecks {
     }
 
     private void status(Consumer<StatusResponse> done) {
-        var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
-            @Override
-            public void onReply(MessageSequence reply) {
-                done.accept(StatusReader.read(node.reader(), reply, version));
-            }
-
-            @Override
-            public void onFailure(Status status) {
-                done.accept(StatusResponse.newBuilder()
-                        .addErrors(Pages.text(status))
-                        .build());
-            }
-        });
+        node.call(
+                Caller.PROBE,
+                node.writer().status(),
+                reply -> done.accept(StatusReader.read(node.reader(), reply, version)),
+                failure -> done.accept(StatusResponse.newBuilder()
+                        .addErrors(Pages.text(failure))
+                        .build()));
     }
 }

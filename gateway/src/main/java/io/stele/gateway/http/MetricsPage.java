@@ -7,10 +7,8 @@ import io.stele.gateway.call.ClientVersions;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Traffic;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.StatusReader;
 import io.stele.gateway.platform.ProcessMetrics;
-import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.frontend.FrontEndContext;
 import io.stele.transport.metrics.GrpcCodes;
@@ -44,19 +42,16 @@ final class MetricsPage {
     }
 
     void answer(HttpCall call) {
-        var unused = node.connection().call(Caller.PROBE, node.writer().metrics(), new ReplyHandler() {
-            @Override
-            public void onReply(MessageSequence reply) {
-
-                write();
-                call.reply(HttpResponseStatus.OK, TYPE, MetricsWriter.merge(StatusReader.metrics(reply), out.text()));
-            }
-
-            @Override
-            public void onFailure(Status status) {
-                call.reply(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpReplies.TEXT, Pages.text(status) + '\n');
-            }
-        });
+        node.call(
+                Caller.PROBE,
+                node.writer().metrics(),
+                reply -> {
+                    write();
+                    call.reply(
+                            HttpResponseStatus.OK, TYPE, MetricsWriter.merge(StatusReader.metrics(reply), out.text()));
+                },
+                status -> call.reply(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, HttpReplies.TEXT, Pages.text(status) + '\n'));
     }
 
     private void write() {

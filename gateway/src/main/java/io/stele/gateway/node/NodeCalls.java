@@ -10,6 +10,7 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.codec.Access;
+import io.stele.transport.codec.StatusReplyDecoder;
 import io.stele.transport.frontend.FrontEndContext;
 import io.stele.transport.platform.DirectMemory;
 import java.util.function.BiFunction;
@@ -111,6 +112,11 @@ public final class NodeCalls {
 
     private void checkCaller(Caller caller, Consumer<Status> then) {
         call(caller, writer.accessCheck(Access.USER), reply -> then.accept(Status.OK), then);
+    }
+
+    /** Asks for the member's status. The decoder is valid only during {@code onStatus}. */
+    public void status(Consumer<StatusReplyDecoder> onStatus, Consumer<Status> onFailure) {
+        call(Caller.PROBE, writer.status(), reply -> onStatus.accept(StatusReader.decoder(reply)), onFailure);
     }
 
     /** Sends a request whose reply is not itself the response to a client. */

@@ -14,9 +14,7 @@ public final class StatusReader {
 
     /** {@code version}: the etcd version to report. */
     public static StatusResponse read(ReplyReader reader, MessageSequence reply, String version) {
-        ReplyReader.expect(reply, StatusReplyDecoder.TEMPLATE_ID);
-        StatusReplyDecoder decoder =
-                new StatusReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        StatusReplyDecoder decoder = decoder(reply);
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(reader.header(decoder.revision(), decoder.raftTerm()))
                 .setVersion(version)
@@ -37,6 +35,11 @@ public final class StatusReader {
             response.addAllErrors(List.of(errors.split("\n", -1)));
         }
         return response.build();
+    }
+
+    static StatusReplyDecoder decoder(MessageSequence reply) {
+        ReplyReader.expect(reply, StatusReplyDecoder.TEMPLATE_ID);
+        return new StatusReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
     }
 
     private static DowngradeInfo downgrade(StatusReplyDecoder status) {
@@ -66,10 +69,7 @@ public final class StatusReader {
 
     /** The oldest readable revision. */
     public static long compactRevision(MessageSequence reply) {
-        ReplyReader.expect(reply, StatusReplyDecoder.TEMPLATE_ID);
-        return new StatusReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version())
-                .compactRevision();
+        return decoder(reply).compactRevision();
     }
 
     /** The storage version ignores the patch level: 3.7.1 becomes 3.7.0. */

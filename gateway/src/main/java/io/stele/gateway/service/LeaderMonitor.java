@@ -3,12 +3,8 @@ package io.stele.gateway.service;
 import io.grpc.Status;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.client.Caller;
-import io.stele.transport.codec.StatusReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -67,18 +63,6 @@ public final class LeaderMonitor {
 
     /** Calls back with null if the member knows a leader, else with the error for the client. */
     static void checkLeader(NodeCalls node, Consumer<Status> then) {
-        var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
-            @Override
-            public void onReply(MessageSequence reply) {
-                StatusReplyDecoder status = new StatusReplyDecoder()
-                        .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-                then.accept(status.leaderId() != 0 ? null : NO_LEADER);
-            }
-
-            @Override
-            public void onFailure(Status status) {
-                then.accept(status);
-            }
-        });
+        node.status(status -> then.accept(status.leaderId() != 0 ? null : NO_LEADER), then);
     }
 }
