@@ -1,55 +1,43 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.assertRefused;
+import static io.stele.gateway.Rpc.attach;
+import static io.stele.gateway.Rpc.get;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.requireLeader;
+import static io.stele.gateway.Rpc.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveRequest;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveResponse;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
-import io.stele.gateway.etcdserverpb.WatchCreateRequest;
-import io.stele.gateway.etcdserverpb.WatchGrpc;
-import io.stele.gateway.etcdserverpb.WatchRequest;
-import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.grpc.LoggedFaults;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Abusive clients get an error or are disconnected, and other clients are not affected. */
 @TestInstance(Lifecycle.PER_CLASS)
@@ -57,21 +45,11 @@ import org.junit.jupiter.api.io.TempDir;
 class AbuseTest {
     private static final int SILENT_COUNT = 500;
 
+    @AutoClose
     private final LoggedFaults faults = new LoggedFaults();
-    private TestNode node;
-    private ManagedChannel channel;
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-        channel = node.channel();
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-        faults.close();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
     @AfterEach
     void shouldLogNoFault() {
@@ -80,11 +58,7 @@ class AbuseTest {
 
     @AfterEach
     void assertOthersAreServed() {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
-        var unused = kv.put(PutRequest.newBuilder().setKey(bytes("k")).build());
-        assertEquals(
-                1,
-                kv.range(RangeRequest.newBuilder().setKey(bytes("k")).build()).getCount());
+        node.assertServes();
     }
 
     @Test
@@ -105,13 +79,8 @@ class AbuseTest {
     @Timeout(60)
     void shouldTolerateAClientThatResetsAnsweredStreams() throws Exception {
         ManagedChannel own = node.channel();
-        Responses<WatchResponse> watch = new Responses<>();
-        WatchGrpc.newStub(own)
-                .watch(watch)
-                .onNext(WatchRequest.newBuilder()
-                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("renewed")))
-                        .build());
-        assertTrue(watch.next().getCreated());
+        WatchStream watch = new WatchStream(own);
+        assertTrue(watch.create(watch("renewed")).getCreated());
         LeaseKeepAliveRequest renewal =
                 LeaseKeepAliveRequest.newBuilder().setID(404).build();
         for (int i = 0; i < 1_500; i++) {
@@ -122,8 +91,7 @@ class AbuseTest {
             assertEquals(0, answer.next().getTTL());
             call.cancel("was answered", null);
         }
-        var unused = KVGrpc.newBlockingStub(own)
-                .put(PutRequest.newBuilder().setKey(bytes("renewed")).build());
+        var unused = KVGrpc.newBlockingStub(own).put(put("renewed", ""));
         assertEquals(1, watch.next().getEventsCount());
         own.shutdownNow();
     }
@@ -167,52 +135,33 @@ class AbuseTest {
 
     @Test
     void shouldRefuseMetadataThatIsTooLong() {
-        Metadata metadata = new Metadata();
-        metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), "t".repeat(64 * 1024));
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel())
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
-        RangeRequest request = RangeRequest.newBuilder().setKey(bytes("k")).build();
-        assertThrows(StatusRuntimeException.class, () -> kv.range(request));
+        var kv = KVGrpc.newBlockingStub(node.channel()).withInterceptors(attach("token", "t".repeat(64 * 1024)));
+        assertThrows(StatusRuntimeException.class, () -> kv.range(get("k")));
     }
 
     @Test
     void shouldRefuseInvalidProtobuf() {
         for (String name : new String[] {"Put", "Range", "Txn"}) {
-            MethodDescriptor<byte[], byte[]> method = MethodDescriptor.<byte[], byte[]>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName("etcdserverpb.KV/" + name)
-                    .setRequestMarshaller(new Bytes())
-                    .setResponseMarshaller(new Bytes())
-                    .build();
             byte[] request = {(byte) 0xff, 0x0a, 0x7f, 0, 1, 2};
-            StatusRuntimeException refusal = assertThrows(
-                    StatusRuntimeException.class,
-                    () -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, request));
-            assertEquals(
+            assertRefused(
                     "INTERNAL: grpc: error unmarshalling request: proto: cannot parse invalid wire-format data",
-                    refusal.getMessage());
+                    () -> callKv(name, request));
         }
     }
 
     @Test
     @Timeout(60)
     void shouldEndTheWatchesOfAStreamAfterInvalidProtobuf() throws Exception {
-        byte[] watch = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k")))
-                .build()
-                .toByteArray();
+        byte[] watch = Rpc.create(watch("k")).toByteArray();
         try (RawHttp2 client = new RawHttp2(node.port())) {
             client.hello();
             client.call(1, "/etcdserverpb.Watch/Watch", watch, new byte[] {(byte) 0xff, 0x0a, 0x7f}, watch);
             // A connection's requests run in order, so this one is the last.
-            client.call(
-                    3,
-                    "/etcdserverpb.KV/Put",
-                    PutRequest.newBuilder().setKey(bytes("last")).build().toByteArray());
-            RangeRequest last = RangeRequest.newBuilder().setKey(bytes("last")).build();
+            client.call(3, "/etcdserverpb.KV/Put", put("last", "").toByteArray());
+            RangeRequest last = get("last");
             long found = 0;
             while (found == 0) {
-                found = KVGrpc.newBlockingStub(channel).range(last).getCount();
+                found = node.kv().range(last).getCount();
             }
             assertTrue(node.endsWatches());
         }
@@ -220,19 +169,9 @@ class AbuseTest {
 
     @Test
     void shouldNameAMethodThatDoesNotExist() {
-        MethodDescriptor<byte[], byte[]> method = MethodDescriptor.<byte[], byte[]>newBuilder()
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName("etcdserverpb.KV/Nothing")
-                .setRequestMarshaller(new Bytes())
-                .setResponseMarshaller(new Bytes())
-                .build();
-        StatusRuntimeException refusal = assertThrows(
-                StatusRuntimeException.class,
-                () -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, new byte[0]));
-        assertEquals(Status.Code.UNIMPLEMENTED, refusal.getStatus().getCode());
-        assertEquals(
-                "unknown method Nothing for service etcdserverpb.KV",
-                refusal.getStatus().getDescription());
+        assertRefused(
+                "UNIMPLEMENTED: unknown method Nothing for service etcdserverpb.KV",
+                () -> callKv("Nothing", new byte[0]));
     }
 
     @Test
@@ -249,7 +188,7 @@ class AbuseTest {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int i = 0; i < SILENT_COUNT; i++) {
-                Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
+                Socket socket = node.connect();
                 silent.add(socket);
                 if (i % 3 == 1) { // half a preface
                     socket.getOutputStream().write("PRI * HT".getBytes(StandardCharsets.US_ASCII));
@@ -267,19 +206,21 @@ class AbuseTest {
 
     @Test
     void shouldServeACallThatRequiresALeaderIfThereIsOne() {
-        Metadata metadata = new Metadata();
-        metadata.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        KVGrpc.KVBlockingStub kv =
-                KVGrpc.newBlockingStub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
-        assertTrue(kv.put(PutRequest.newBuilder().setKey(bytes("k")).build())
-                        .getHeader()
-                        .getRevision()
-                > 1);
+        var kv = node.kv().withInterceptors(requireLeader());
+        assertTrue(kv.put(put("k", "")).getHeader().getRevision() > 1);
+    }
+
+    private void callKv(String name, byte[] request) {
+        var method = MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName("etcdserverpb.KV/" + name)
+                .build();
+        ClientCalls.blockingUnaryCall(node.channel(), method, CallOptions.DEFAULT, request);
     }
 
     /** Sends a request, and returns what was received until the connection closed. */
     private String http(String request) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+        try (Socket socket = node.connect()) {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             StringBuilder answer = new StringBuilder();
             try {
@@ -291,34 +232,6 @@ class AbuseTest {
                 assertTrue(answer.length() > 0, "reset without an answer");
             }
             return answer.toString();
-        }
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
-    /** Collects a stream's responses in order. */
-    static final class Responses<T> implements StreamObserver<T> {
-        private final BlockingQueue<CompletableFuture<T>> all = new LinkedBlockingQueue<>();
-
-        T next() throws InterruptedException, ExecutionException {
-            return all.take().get();
-        }
-
-        @Override
-        public void onNext(T message) {
-            all.add(CompletableFuture.completedFuture(message));
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            all.add(CompletableFuture.failedFuture(cause));
-        }
-
-        @Override
-        public void onCompleted() {
-            onError(new IllegalStateException("nothing more comes"));
         }
     }
 

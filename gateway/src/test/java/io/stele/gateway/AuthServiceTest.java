@@ -1,33 +1,23 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
+import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
 import io.stele.gateway.authpb.Permission;
-import io.stele.gateway.authpb.UserAddOptions;
-import io.stele.gateway.etcdserverpb.AuthDisableRequest;
-import io.stele.gateway.etcdserverpb.AuthEnableRequest;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
-import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
-import io.stele.gateway.etcdserverpb.AuthRoleDeleteRequest;
 import io.stele.gateway.etcdserverpb.AuthRoleGetRequest;
-import io.stele.gateway.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.stele.gateway.etcdserverpb.AuthRoleListRequest;
-import io.stele.gateway.etcdserverpb.AuthRoleRevokePermissionRequest;
 import io.stele.gateway.etcdserverpb.AuthStatusRequest;
 import io.stele.gateway.etcdserverpb.AuthStatusResponse;
-import io.stele.gateway.etcdserverpb.AuthUserAddRequest;
-import io.stele.gateway.etcdserverpb.AuthUserChangePasswordRequest;
-import io.stele.gateway.etcdserverpb.AuthUserDeleteRequest;
 import io.stele.gateway.etcdserverpb.AuthUserGetRequest;
-import io.stele.gateway.etcdserverpb.AuthUserGrantRoleRequest;
 import io.stele.gateway.etcdserverpb.AuthUserListRequest;
-import io.stele.gateway.etcdserverpb.AuthUserRevokeRoleRequest;
-import io.stele.gateway.etcdserverpb.AuthenticateRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,10 +25,9 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users and roles over gRPC, with etcd's texts and codes. */
@@ -49,7 +38,9 @@ class AuthServiceTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private TestNode node;
+
     private AuthGrpc.AuthBlockingStub auth;
 
     @BeforeEach
@@ -58,25 +49,20 @@ class AuthServiceTest {
         auth = AuthGrpc.newBlockingStub(node.channel());
     }
 
-    @AfterEach
-    void stop() {
-        node.close();
-    }
-
     @Test
     void shouldManageUsers() {
         addUser("b", "secret");
         addUser("a", "");
-        refused(INVALID + "user name is empty", () -> auth.userAdd(AuthUserAddRequest.getDefaultInstance()));
-        refused(PRECONDITION + "user name already exists", () -> addUser("a", "x"));
+        assertRefused(INVALID + "user name is empty", () -> call("UserAdd", ""));
+        assertRefused(PRECONDITION + "user name already exists", () -> addUser("a", "x"));
         assertEquals(List.of("a", "b"), users());
         assertEquals(List.of(), rolesOf("a"));
-        refused(PRECONDITION + "user name not found", () -> rolesOf("nobody"));
+        assertRefused(PRECONDITION + "user name not found", () -> rolesOf("nobody"));
         changePassword("a", "new");
-        refused(PRECONDITION + "user name not found", () -> changePassword("nobody", "x"));
-        refused("UNKNOWN: bcrypt: password length exceeds 72 bytes", () -> changePassword("a", "x".repeat(73)));
+        assertRefused(PRECONDITION + "user name not found", () -> changePassword("nobody", "x"));
+        assertRefused("UNKNOWN: bcrypt: password length exceeds 72 bytes", () -> changePassword("a", "x".repeat(73)));
         deleteUser("b");
-        refused(PRECONDITION + "user name not found", () -> deleteUser("b"));
+        assertRefused(PRECONDITION + "user name not found", () -> deleteUser("b"));
         assertEquals(List.of("a"), users());
     }
 
@@ -85,10 +71,10 @@ class AuthServiceTest {
         addUser("u", "p");
         addRole("r2");
         addRole("r1");
-        refused(INVALID + "role name is empty", () -> addRole(""));
-        refused(PRECONDITION + "role name already exists", () -> addRole("r1"));
-        refused(PRECONDITION + "user name not found", () -> grant("nobody", "r1"));
-        refused(PRECONDITION + "role name not found", () -> grant("u", "nothing"));
+        assertRefused(INVALID + "role name is empty", () -> addRole(""));
+        assertRefused(PRECONDITION + "role name already exists", () -> addRole("r1"));
+        assertRefused(PRECONDITION + "user name not found", () -> grant("nobody", "r1"));
+        assertRefused(PRECONDITION + "role name not found", () -> grant("u", "nothing"));
         grant("u", "r2");
         grant("u", "r1");
         grant("u", "root"); // this role need not exist
@@ -97,11 +83,11 @@ class AuthServiceTest {
         assertEquals(before, status().getAuthRevision(), "what is granted already is no change");
         assertEquals(List.of("r1", "r2", "root"), rolesOf("u"));
         revoke("u", "r2");
-        refused(PRECONDITION + "role is not granted to the user", () -> revoke("u", "r2"));
-        refused(PRECONDITION + "user name not found", () -> revoke("nobody", "r2"));
+        assertRefused(PRECONDITION + "role is not granted to the user", () -> revoke("u", "r2"));
+        assertRefused(PRECONDITION + "user name not found", () -> revoke("nobody", "r2"));
         deleteRole("r1");
         assertEquals(List.of("root"), rolesOf("u"), "who had the deleted role has it no more");
-        refused(PRECONDITION + "role name not found", () -> deleteRole("r1"));
+        assertRefused(PRECONDITION + "role name not found", () -> deleteRole("r1"));
         assertEquals(List.of("r2"), roles());
     }
 
@@ -113,18 +99,15 @@ class AuthServiceTest {
         grantPermission("r", Permission.Type.READ, "a", "\0");
         grantPermission("r", Permission.Type.READWRITE, "b", "c");
         assertEquals(List.of("READ a-\0", "READ b-", "READWRITE b-c"), permissions("r"));
-        refused(PRECONDITION + "role name not found", () -> permissions("nothing"));
-        refused(PRECONDITION + "role name not found", () -> grantPermission("x", Permission.Type.READ, "a", ""));
-        refused(INVALID + "invalid auth management", () -> grantPermission("r", Permission.Type.READ, "", "b"));
-        refused(INVALID + "invalid auth management", () -> grantPermission("r", Permission.Type.READ, "b", "b"));
-        refused(
-                INVALID + "permission not given",
-                () -> auth.roleGrantPermission(
-                        AuthRoleGrantPermissionRequest.newBuilder().setName("r").build()));
+        assertRefused(PRECONDITION + "role name not found", () -> permissions("nothing"));
+        assertRefused(PRECONDITION + "role name not found", () -> grantPermission("x", Permission.Type.READ, "a", ""));
+        assertRefused(INVALID + "invalid auth management", () -> grantPermission("r", Permission.Type.READ, "", "b"));
+        assertRefused(INVALID + "invalid auth management", () -> grantPermission("r", Permission.Type.READ, "b", "b"));
+        assertRefused(INVALID + "permission not given", () -> call("RoleGrantPermission", "name: 'r'"));
         revokePermission("r", "b", "c");
-        refused(PRECONDITION + "permission is not granted to the role", () -> revokePermission("r", "b", "c"));
-        refused(PRECONDITION + "permission is not granted to the role", () -> revokePermission("r", "a", ""));
-        refused(PRECONDITION + "role name not found", () -> revokePermission("nothing", "a", ""));
+        assertRefused(PRECONDITION + "permission is not granted to the role", () -> revokePermission("r", "b", "c"));
+        assertRefused(PRECONDITION + "permission is not granted to the role", () -> revokePermission("r", "a", ""));
+        assertRefused(PRECONDITION + "role name not found", () -> revokePermission("nothing", "a", ""));
         assertEquals(List.of("READ a-\0", "READ b-"), permissions("r"));
         addRole("root");
         assertEquals(List.of("READWRITE -\0"), permissions("root"));
@@ -133,42 +116,31 @@ class AuthServiceTest {
     @Test
     void shouldNeedRootToEnableAuthAndAuthToLogIn() {
         assertEquals(1, status().getAuthRevision());
-        refused(PRECONDITION + "root user does not exist", this::enable);
+        assertRefused(PRECONDITION + "root user does not exist", () -> call("AuthEnable", ""));
         addUser("root", "p");
-        refused(PRECONDITION + "root user does not have root role", this::enable);
+        assertRefused(PRECONDITION + "root user does not have root role", () -> call("AuthEnable", ""));
         grant("root", "root");
 
         assertFalse(status().getEnabled());
         assertEquals(3, status().getAuthRevision());
-        refused(
+        assertRefused(
                 PRECONDITION + "authentication is not enabled",
-                () -> auth.authenticate(AuthenticateRequest.newBuilder()
-                        .setName("root")
-                        .setPassword("p")
-                        .build()));
-        var unused = auth.authDisable(AuthDisableRequest.getDefaultInstance());
+                () -> call("Authenticate", "name: 'root' password: 'p'"));
+        call("AuthDisable", "");
         deleteUser("root");
     }
 
     @Test
     void shouldPersistUsersAndRolesWithoutPlaintextPasswords() throws IOException {
         addUser("u", "correct horse battery");
-        var unused = auth.userAdd(AuthUserAddRequest.newBuilder()
-                .setName("cert")
-                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
-                .build());
+        call("UserAdd", "name: 'cert' options {no_password: true}");
         changePassword("u", "staple is another word");
         addRole("r");
         grantPermission("r", Permission.Type.READ, "k", "");
         grant("u", "r");
         long revision = status().getAuthRevision();
         node.close();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
-                assertFalse(bytes.contains("correct horse") || bytes.contains("staple is"), file.toString());
-            }
-        }
+        assertFalse(isOnDisk("correct horse") || isOnDisk("staple is"));
         start();
         assertEquals(List.of("cert", "u"), users());
         assertEquals(List.of("r"), rolesOf("u"));
@@ -179,39 +151,41 @@ class AuthServiceTest {
     @Test
     void shouldAcceptAHashInPlaceOfANewPassword() throws IOException {
         addUser("u", "x");
-        var unused = auth.userChangePassword(AuthUserChangePasswordRequest.newBuilder()
-                .setName("u")
-                .setHashedPassword(
-                        Base64.getEncoder().encodeToString("made elsewhere".getBytes(StandardCharsets.US_ASCII)))
-                .build());
+        String hash = Base64.getEncoder().encodeToString("made elsewhere".getBytes(StandardCharsets.US_ASCII));
+        call("UserChangePassword", "name: 'u' hashedPassword: '%s'", hash);
         node.close();
-        boolean isKept = false;
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                isKept |= Files.readString(file, StandardCharsets.ISO_8859_1).contains("made elsewhere");
-            }
-        }
-        assertTrue(isKept);
+        assertTrue(isOnDisk("made elsewhere"));
         start();
     }
 
+    private boolean isOnDisk(String text) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Sends a request that is given in protobuf's text format. */
+    @FormatMethod
+    private void call(String method, @FormatString String format, Object... values) {
+        Message request = V3Calls.request(method, format.formatted(values));
+        ClientCalls.blockingUnaryCall(auth.getChannel(), V3Calls.METHODS.get(method), CallOptions.DEFAULT, request);
+    }
+
     private void addUser(String name, String password) {
-        var unused = auth.userAdd(AuthUserAddRequest.newBuilder()
-                .setName(name)
-                .setPassword(password)
-                .build());
+        call("UserAdd", "name: '%s' password: '%s'", name, password);
     }
 
     private void changePassword(String name, String password) {
-        var unused = auth.userChangePassword(AuthUserChangePasswordRequest.newBuilder()
-                .setName(name)
-                .setPassword(password)
-                .build());
+        call("UserChangePassword", "name: '%s' password: '%s'", name, password);
     }
 
     private void deleteUser(String name) {
-        var unused =
-                auth.userDelete(AuthUserDeleteRequest.newBuilder().setName(name).build());
+        call("UserDelete", "name: '%s'", name);
     }
 
     private List<String> users() {
@@ -226,26 +200,19 @@ class AuthServiceTest {
     }
 
     private void grant(String user, String role) {
-        var unused = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
-                .setUser(user)
-                .setRole(role)
-                .build());
+        call("UserGrantRole", "user: '%s' role: '%s'", user, role);
     }
 
     private void revoke(String user, String role) {
-        var unused = auth.userRevokeRole(AuthUserRevokeRoleRequest.newBuilder()
-                .setName(user)
-                .setRole(role)
-                .build());
+        call("UserRevokeRole", "name: '%s' role: '%s'", user, role);
     }
 
     private void addRole(String name) {
-        var unused = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+        call("RoleAdd", "name: '%s'", name);
     }
 
     private void deleteRole(String name) {
-        var unused =
-                auth.roleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name).build());
+        call("RoleDelete", "role: '%s'", name);
     }
 
     private List<String> roles() {
@@ -254,21 +221,11 @@ class AuthServiceTest {
     }
 
     private void grantPermission(String role, Permission.Type type, String key, String end) {
-        var unused = auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
-                .setName(role)
-                .setPerm(Permission.newBuilder()
-                        .setPermType(type)
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setRangeEnd(ByteString.copyFromUtf8(end)))
-                .build());
+        call("RoleGrantPermission", "name: '%s' perm {permType: %s key: '%s' range_end: '%s'}", role, type, key, end);
     }
 
     private void revokePermission(String role, String key, String end) {
-        var unused = auth.roleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
-                .setRole(role)
-                .setKey(ByteString.copyFromUtf8(key))
-                .setRangeEnd(ByteString.copyFromUtf8(end))
-                .build());
+        call("RoleRevokePermission", "role: '%s' key: '%s' range_end: '%s'", role, key, end);
     }
 
     private List<String> permissions(String role) {
@@ -280,14 +237,5 @@ class AuthServiceTest {
 
     private AuthStatusResponse status() {
         return auth.authStatus(AuthStatusRequest.getDefaultInstance());
-    }
-
-    private void enable() {
-        var unused = auth.authEnable(AuthEnableRequest.getDefaultInstance());
-    }
-
-    private static void refused(String expected, Executable call) {
-        StatusRuntimeException refusal = assertThrows(StatusRuntimeException.class, call);
-        assertEquals(expected, refusal.getMessage());
     }
 }

@@ -1,32 +1,26 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 /** CORS, the host allow-list and WebSockets, on a member that allows one origin list and one host name. */
 @TestInstance(Lifecycle.PER_CLASS)
@@ -36,25 +30,13 @@ class BrowserTest {
     private static final int LONG_VALUES = 8;
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private TestNode node;
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory, "--cors", FRIEND, "--host-whitelist", "127.0.0.1,stele.example");
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary("--cors", FRIEND, "--host-whitelist", "127.0.0.1,stele.example");
 
     private String ask(String host, String origin) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-            String request = "GET /version HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin
-                    + "\r\nConnection: close\r\n\r\n";
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-        }
+        return node.exchange(
+                "GET /version HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin + "\r\nConnection: close\r\n\r\n");
     }
 
     @Test
@@ -75,11 +57,8 @@ class BrowserTest {
     }
 
     private String secondAnswer(String requests) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-            socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
-            String answers = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            return answers.substring(answers.lastIndexOf("HTTP/1.1 ")).substring(0, 12);
-        }
+        String answers = node.exchange(requests);
+        return answers.substring(answers.lastIndexOf("HTTP/1.1 ")).substring(0, 12);
     }
 
     @Test
@@ -91,10 +70,7 @@ class BrowserTest {
     @Test
     void shouldServeACallOverAWebSocket() throws Exception {
         SocketListener listener = new SocketListener();
-        WebSocket socket = client.newWebSocketBuilder()
-                .header("Origin", FRIEND)
-                .buildAsync(uri("/v3/watch"), listener)
-                .join();
+        WebSocket socket = open("/v3/watch", FRIEND, listener).join();
         socket.sendText("{\"create_request\":{\"key\":\"aw==\"}}", true).join();
         assertTrue(listener.next().contains("\"created\":true"));
         socket.sendText("{\"create_request\":", false).join();
@@ -111,18 +87,12 @@ class BrowserTest {
     /** As over HTTP, printing the list would copy it several times on the heap. */
     @Test
     void shouldSendALongListOnAWebSocket() throws Exception {
-        KVGrpc.KVBlockingStub store = KVGrpc.newBlockingStub(node.channel());
+        KVGrpc.KVBlockingStub store = node.kv();
         for (int i = 0; i < LONG_VALUES; i++) {
-            var unused = store.put(PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("long" + i))
-                    .setValue(ByteString.copyFrom(new byte[1 << 20]))
-                    .build());
+            var unused = store.put(put("long" + i, new byte[1 << 20]));
         }
         SocketListener listener = new SocketListener();
-        WebSocket socket = client.newWebSocketBuilder()
-                .header("Origin", FRIEND)
-                .buildAsync(uri("/v3/kv/range"), listener)
-                .join();
+        WebSocket socket = open("/v3/kv/range", FRIEND, listener).join();
         socket.sendText("{\"key\":\"bG9uZw==\",\"range_end\":\"bG9uaA==\"}", true)
                 .join();
         String list = listener.next();
@@ -132,14 +102,14 @@ class BrowserTest {
 
     @Test
     void shouldRefuseAWebSocketFromAnotherOrigin() {
-        var opening = client.newWebSocketBuilder()
-                .header("Origin", "https://stranger.example")
-                .buildAsync(uri("/v3/watch"), new SocketListener());
+        var opening = open("/v3/watch", "https://stranger.example", new SocketListener());
         assertThrows(CompletionException.class, opening::join);
     }
 
-    private URI uri(String path) {
-        return URI.create("ws://127.0.0.1:" + node.port() + path);
+    private CompletableFuture<WebSocket> open(String path, String origin, SocketListener listener) {
+        return client.newWebSocketBuilder()
+                .header("Origin", origin)
+                .buildAsync(URI.create("ws://127.0.0.1:" + node.port() + path), listener);
     }
 
     /** Collects a WebSocket's messages. */

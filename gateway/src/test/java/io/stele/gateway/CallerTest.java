@@ -1,5 +1,7 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.assertRefused;
+import static io.stele.gateway.Rpc.attach;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
 import io.stele.gateway.SecuredNode.Role;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
@@ -30,7 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,8 +46,12 @@ final class CallerTest {
     private static CertificateAuthority ca;
     private static CertificateFiles rootFiles;
     private static TlsContext rootTls;
+
+    @AutoClose
     private static SecuredNode secured;
+
     private static TestNode node;
+    private static HttpClient client;
 
     @BeforeAll
     static void start() {
@@ -55,6 +59,7 @@ final class CallerTest {
         CertificateFiles server = ca.issue("server", "127.0.0.1");
         rootFiles = ca.issue("root");
         rootTls = TlsContext.forClient(ca.settings(rootFiles).build());
+        client = HttpClient.newBuilder().sslContext(rootTls.jdkClientContext()).build();
         secured = new SecuredNode(
                 directory,
                 "--listen-client-urls",
@@ -67,11 +72,6 @@ final class CallerTest {
                 "--warning-unary-request-duration=1us");
         node = secured.node;
         secured.asRoot("Put", GET);
-    }
-
-    @AfterAll
-    static void stop() {
-        secured.close();
     }
 
     @Test
@@ -104,44 +104,33 @@ final class CallerTest {
     /** CVE-2018-16886 and CVE-2018-1098. */
     @Test
     void shouldNotLendTheCertificateToJsonOrCrossOriginRequests() throws Exception {
-        HttpClient client =
-                HttpClient.newBuilder().sslContext(rootTls.jdkClientContext()).build();
-        var body = HttpResponse.BodyHandlers.ofString();
+
         HttpRequest.Builder json = https("/v3/auth/user/list").POST(HttpRequest.BodyPublishers.noBody());
-        assertTrue(client.send(json.build(), body).body().contains("CommonName of client"));
+        assertTrue(withCertificate(json).body().contains("CommonName of client"));
         assertEquals(
                 200,
-                client.send(
-                                json.header("Authorization", secured.token(Role.ROOT))
-                                        .build(),
-                                body)
+                withCertificate(json.header("Authorization", secured.token(Role.ROOT)))
                         .statusCode());
         for (String path : List.of("/v2/keys", "/ui/data")) {
-            assertEquals(200, client.send(https(path).build(), body).statusCode());
+            assertEquals(200, withCertificate(https(path)).statusCode());
             assertEquals(
                     401,
-                    client.send(
-                                    https(path)
-                                            .header("Origin", "https://other.invalid")
-                                            .build(),
-                                    body)
+                    withCertificate(https(path).header("Origin", "https://other.invalid"))
                             .statusCode());
         }
     }
 
     @Test
     void shouldListTheMembersBeforeALoginOnlyForAVerifiedCertificate() throws Exception {
-        HttpClient client =
-                HttpClient.newBuilder().sslContext(rootTls.jdkClientContext()).build();
+
         var empty = HttpRequest.BodyPublishers.ofString("{}");
-        var body = HttpResponse.BodyHandlers.ofString();
-        assertTrue(client.send(https("/v3/cluster/member/list").POST(empty).build(), body)
+
+        assertTrue(withCertificate(https("/v3/cluster/member/list").POST(empty))
                 .body()
                 .contains("peerURLs"));
         assertEquals(
                 400,
-                client.send(https("/v3/maintenance/status").POST(empty).build(), body)
-                        .statusCode());
+                withCertificate(https("/v3/maintenance/status").POST(empty)).statusCode());
         assertEquals(
                 400,
                 secured.http(node.port(), "POST", "/v3/cluster/member/list", "").statusCode());
@@ -164,9 +153,7 @@ final class CallerTest {
     void shouldEndWatchesAndObserversThatLoseTheirPermission() throws Exception {
         secured.addUser("revoked", "READ");
         secured.asRoot("Campaign", "name:'k/e'");
-        var channel = ClientInterceptors.intercept(
-                node.channel(),
-                MetadataUtils.newAttachHeadersInterceptor(V3Calls.header("token", secured.login("revoked"))));
+        var channel = ClientInterceptors.intercept(node.channel(), attach("token", secured.login("revoked")));
         var leaders = ElectionGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(30, TimeUnit.SECONDS)
                 .observe((LeaderRequest) V3Calls.request("Observe", "name:'k/e'"));
@@ -185,11 +172,7 @@ final class CallerTest {
         assertEquals(
                 "rpc error: code = PermissionDenied desc = etcdserver: permission denied",
                 stream.read().getCancelReason());
-        assertEquals(
-                Status.Code.PERMISSION_DENIED,
-                assertThrows(StatusRuntimeException.class, leaders::next)
-                        .getStatus()
-                        .getCode());
+        assertRefused("PERMISSION_DENIED: etcdserver: permission denied", leaders::next);
     }
 
     @Test
@@ -251,6 +234,10 @@ final class CallerTest {
 
     private static int v2(String authorization) throws Exception {
         return secured.http(node.port(), "GET", "/v2/keys", authorization).statusCode();
+    }
+
+    private static HttpResponse<String> withCertificate(HttpRequest.Builder request) throws Exception {
+        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
     private static HttpRequest.Builder https(String path) {

@@ -1,34 +1,24 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.compaction;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.range;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
 import io.stele.backup.etcd.EtcdSnapshot;
-import io.stele.gateway.etcdserverpb.CompactionRequest;
-import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
-import io.stele.gateway.etcdserverpb.SnapshotRequest;
-import io.stele.gateway.etcdserverpb.SnapshotResponse;
 import io.stele.server.cli.Main;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.Base64;
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,9 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The two ways to a snapshot in etcd's format: {@code --grpc-snapshot-format} and {@code snapshot convert}. */
 @TestInstance(Lifecycle.PER_CLASS)
 class EtcdSnapshotFormatTest {
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-    private static final RangeRequest ALL =
-            RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build();
+    private static final RangeRequest ALL = range("\0", "\0").build();
 
     private Path steleFile;
     private byte[] overGrpc;
@@ -52,20 +40,17 @@ class EtcdSnapshotFormatTest {
     @BeforeAll
     void take(@TempDir Path directory) throws Exception {
         try (TestNode node = new TestNode(directory)) {
-            var kv = KVGrpc.newBlockingStub(node.channel());
+            var kv = node.kv();
             for (int i = 0; i < 40; i++) {
-                kv.put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("key" + i % 25))
-                        .setValue(ByteString.copyFromUtf8("v".repeat(i * i * 50)))
-                        .build());
+                kv.put(put("key" + i % 25, "v".repeat(i * i * 50)));
             }
-            kv.compact(CompactionRequest.newBuilder().setRevision(35).build());
+            kv.compact(compaction(35).build());
             pairs = kv.range(ALL);
-            steleFile = Files.write(directory.resolve("stele.snapshot"), overGrpc(node.channel()));
+            steleFile = Files.write(directory.resolve("stele.snapshot"), node.snapshot());
         }
         try (TestNode node = new TestNode(directory, "--grpc-snapshot-format=etcd")) {
-            overGrpc = overGrpc(node.channel());
-            overJson = overJson(node.port());
+            overGrpc = node.snapshot();
+            overJson = overJson(node);
         }
     }
 
@@ -89,7 +74,7 @@ class EtcdSnapshotFormatTest {
         assertEquals(0, stele("snapshot", "status", file));
         assertEquals(0, stele("snapshot", "restore", file, "--data-dir=" + directory.resolve("data")));
         try (TestNode node = new TestNode(directory)) {
-            RangeResponse restored = KVGrpc.newBlockingStub(node.channel()).range(ALL);
+            RangeResponse restored = node.kv().range(ALL);
             assertEquals(pairs.getKvsList(), restored.getKvsList());
             assertEquals(pairs.getHeader().getRevision(), restored.getHeader().getRevision());
         }
@@ -114,26 +99,10 @@ class EtcdSnapshotFormatTest {
         assertEquals("precious", Files.readString(output));
     }
 
-    private static byte[] overGrpc(ManagedChannel channel) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        Iterator<SnapshotResponse> pieces =
-                MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
-        while (pieces.hasNext()) {
-            pieces.next().getBlob().writeTo(bytes);
-        }
-        return bytes.toByteArray();
-    }
+    private static byte[] overJson(TestNode node) throws IOException, InterruptedException {
 
-    private static byte[] overJson(int port) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + port + "/v3/maintenance/snapshot"))
-                .version(HttpClient.Version.HTTP_1_1)
-                .POST(HttpRequest.BodyPublishers.ofString("{}"))
-                .build();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofLines())
-                .body()
+        node.lines("/v3/maintenance/snapshot", "{}")
                 .map(line -> JsonParser.parseString(line).getAsJsonObject().getAsJsonObject("result"))
                 .forEach(result -> bytes.writeBytes(
                         Base64.getDecoder().decode(result.get("blob").getAsString())));

@@ -19,7 +19,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Base64;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The HTTP routes over HTTP/2, which a client that offers both protocols gets. */
 @Timeout(120)
 class Http2Test {
+    @AutoClose
     private static TestNode node;
+
     private static HttpClient client;
 
     @BeforeAll
@@ -46,11 +48,6 @@ class Http2Test {
         TlsContext tls = TlsContext.forClient(
                 TlsSettings.builder().trustedCaFile(ca.certFile()).build());
         client = HttpClient.newBuilder().sslContext(tls.jdkClientContext()).build();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static HttpRequest.Builder to(int port, String path) {

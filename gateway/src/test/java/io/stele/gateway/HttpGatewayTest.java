@@ -5,25 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(Lifecycle.PER_CLASS)
 class HttpGatewayTest {
@@ -31,30 +23,19 @@ class HttpGatewayTest {
     /** Together with their values, this many events exceed the limit of one line. */
     private static final int LONG_EVENTS = 12;
 
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private TestNode node;
-
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
     @Test
     void shouldPutAndGetInJson() throws Exception {
-        HttpResponse<String> put = post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"YmFy\"}");
+        HttpResponse<String> put = node.post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"YmFy\"}");
         assertEquals(200, put.statusCode());
         assertTrue(
                 put.body()
                         .matches("\\{\"header\":\\{\"cluster_id\":\"\\d+\",\"member_id\":\"\\d+\","
                                 + "\"revision\":\"\\d+\",\"raft_term\":\"\\d+\"}}"),
                 put.body());
-        HttpResponse<String> range = post("/v3/kv/range", "{\"key\":\"Zm9v\",\"unknown\":7}");
+        HttpResponse<String> range = node.post("/v3/kv/range", "{\"key\":\"Zm9v\",\"unknown\":7}");
         assertTrue(range.body().contains("\"key\":\"Zm9v\""), range.body());
         assertTrue(range.body().contains("\"value\":\"YmFy\"}],\"count\":\"1\"}"), range.body());
     }
@@ -64,7 +45,7 @@ class HttpGatewayTest {
         String txn = "{\"compare\":[{\"result\":\"EQUAL\",\"target\":\"VERSION\",\"key\":\"dHhu\",\"version\":\"0\"}],"
                 + "\"success\":[{\"request_put\":{\"key\":\"dHhu\",\"value\":\"MQ==\"}},"
                 + "{\"requestRange\":{\"key\":\"dHhu\"}}]}";
-        String body = post("/v3/kv/txn", txn).body();
+        String body = node.post("/v3/kv/txn", txn).body();
         assertTrue(body.contains("\"succeeded\":true"), body);
         assertTrue(body.contains("\"response_range\":{"), body);
         assertTrue(body.contains("\"value\":\"MQ==\""), body);
@@ -72,7 +53,7 @@ class HttpGatewayTest {
 
     @Test
     void shouldNameTheLimitOfAnOversizedBody() throws Exception {
-        HttpResponse<String> refused = post("/v3/kv/put", " ".repeat(3_000_000));
+        HttpResponse<String> refused = node.post("/v3/kv/put", " ".repeat(3_000_000));
         assertEquals(413, refused.statusCode());
         assertTrue(refused.body().contains("exceeds 2621440 bytes; see --max-request-bytes"), refused.body());
     }
@@ -83,25 +64,24 @@ class HttpGatewayTest {
         String value = "AAAA".repeat(300_000);
         for (int i = 0; i < 10; i++) {
             String put = "{\"key\":\"" + base64("big" + i) + "\",\"value\":\"" + value + "\"}";
-            assertEquals(200, post("/v3/kv/put", put).statusCode());
+            assertEquals(200, node.post("/v3/kv/put", put).statusCode());
         }
         String list = "{\"key\":\"" + base64("big") + "\",\"range_end\":\"" + base64("bih") + "\"";
-        String range = post("/v3/kv/range", list + "}").body();
+        String range = node.post("/v3/kv/range", list + "}").body();
         assertTrue(range.startsWith("{\"header\":{") && range.endsWith("\"}],\"count\":\"10\"}"));
         assertEquals(10, count(range, value));
-        String txn = post("/v3/kv/txn", "{\"success\":[{\"request_range\":" + list + "}}]}")
+        String txn = node.post("/v3/kv/txn", "{\"success\":[{\"request_range\":" + list + "}}]}")
                 .body();
         assertTrue(txn.endsWith("\"count\":\"10\"}}]}"));
         assertEquals(10, count(txn, value));
-        try (Socket old = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-            String request = "POST /v3/kv/range HTTP/1.0\r\nContent-Length: " + (list.length() + 1) + "\r\n\r\n";
-            old.getOutputStream().write((request + list + "}").getBytes(StandardCharsets.UTF_8));
-            String response = new String(old.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertTrue(response.endsWith("\r\n\r\n" + range), "HTTP/1.0 has no chunks");
-        }
+        String old = "POST /v3/kv/range HTTP/1.0\r\nContent-Length: " + (list.length() + 1) + "\r\n\r\n";
+        assertTrue(node.exchange(old + list + "}").endsWith("\r\n\r\n" + range), "HTTP/1.0 has no chunks");
         assertEquals(
                 10,
-                count(post("/v3/kv/deleterange", list + ",\"prev_kv\":true}").body(), value));
+                count(
+                        node.post("/v3/kv/deleterange", list + ",\"prev_kv\":true}")
+                                .body(),
+                        value));
     }
 
     private static long count(String json, String value) {
@@ -114,17 +94,14 @@ class HttpGatewayTest {
         String value = "AAAA".repeat(300_000);
         for (int i = 0; i < LONG_EVENTS; i++) {
             String put = "{\"key\":\"" + base64("long" + i) + "\",\"value\":\"" + value + "\"}";
-            assertEquals(200, post("/v3/kv/put", put).statusCode());
+            assertEquals(200, node.post("/v3/kv/put", put).statusCode());
         }
         String keys = "\"key\":\"" + base64("long") + "\",\"range_end\":\"" + base64("lonh") + "\"";
-        HttpRequest watch = HttpRequest.newBuilder(uri("/v3/watch"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{" + keys + ",\"prev_kv\":true}}"))
-                .build();
-        try (Stream<String> lines =
-                client.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
+        String watch = "{\"create_request\":{" + keys + ",\"prev_kv\":true}}";
+        try (Stream<String> lines = node.lines("/v3/watch", watch)) {
             Iterator<String> line = lines.iterator();
             assertTrue(line.next().contains("\"created\":true"));
-            assertEquals(200, post("/v3/kv/deleterange", "{" + keys + "}").statusCode());
+            assertEquals(200, node.post("/v3/kv/deleterange", "{" + keys + "}").statusCode());
             String events = line.next();
             assertFalse(events.contains("\"fragment\""));
             assertEquals(LONG_EVENTS, count(events, value));
@@ -137,22 +114,18 @@ class HttpGatewayTest {
 
     @Test
     void shouldExplainInvalidRequests() throws Exception {
-        HttpResponse<String> noKey = post("/v3/kv/range", "{}");
+        HttpResponse<String> noKey = node.post("/v3/kv/range", "{}");
         assertEquals(400, noKey.statusCode());
         assertEquals("{\"code\":3,\"message\":\"etcdserver: key is not provided\"}", noKey.body());
-        assertEquals(400, post("/v3/kv/range", "{\"key\":\"Zm9").statusCode());
-        assertEquals(400, post("/v3/kv/range", "{\"key\":\"***\"}").statusCode());
-        assertEquals(400, post("/v3/kv/range", "[1,2]").statusCode());
-        assertEquals(404, post("/v3/kv/nothing", "{}").statusCode());
-        assertEquals(404, get("/nothing").statusCode());
-        try (Socket socket = new Socket(uri("/").getHost(), uri("/").getPort())) {
-            // Java's HTTP client would refuse to send this
-            socket.getOutputStream().write("GET /health?exclude=% HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-            assertTrue(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .startsWith("HTTP/1.1 400 "));
-        }
-        assertEquals(501, get("/v3/kv/range").statusCode());
-        HttpResponse<String> notAllowed = post("/health", "");
+        assertEquals(400, node.post("/v3/kv/range", "{\"key\":\"Zm9").statusCode());
+        assertEquals(400, node.post("/v3/kv/range", "{\"key\":\"***\"}").statusCode());
+        assertEquals(400, node.post("/v3/kv/range", "[1,2]").statusCode());
+        assertEquals(404, node.post("/v3/kv/nothing", "{}").statusCode());
+        assertEquals(404, node.get("/nothing").statusCode());
+        // Java's HTTP client would refuse to send this
+        assertTrue(node.exchange("GET /health?exclude=% HTTP/1.1\r\n\r\n").startsWith("HTTP/1.1 400 "));
+        assertEquals(501, node.get("/v3/kv/range").statusCode());
+        HttpResponse<String> notAllowed = node.post("/health", "");
         assertEquals(405, notAllowed.statusCode());
         assertEquals("GET", notAllowed.headers().firstValue("Allow").orElse(""));
     }
@@ -170,7 +143,7 @@ class HttpGatewayTest {
             {"/a%2F%2Fb", ""},
         };
         for (String[] each : paths) {
-            HttpResponse<String> answer = post(each[0], "{}");
+            HttpResponse<String> answer = node.post(each[0], "{}");
             assertEquals(each[1].isEmpty() ? 404 : 307, answer.statusCode(), each[0]);
             assertEquals(each[1], answer.headers().firstValue("Location").orElse(""));
         }
@@ -179,7 +152,7 @@ class HttpGatewayTest {
     @Test
     void shouldNotExposeJavaExceptionNames() throws Exception {
         for (String body : List.of("{\"key\":", "{\"key\":\"not base64!\"}", "{\"key\":5}", "nonsense")) {
-            HttpResponse<String> answer = post("/v3/kv/range", body);
+            HttpResponse<String> answer = node.post("/v3/kv/range", body);
             assertEquals(400, answer.statusCode(), body);
             assertFalse(answer.body().contains("Exception"), answer.body());
         }
@@ -197,26 +170,17 @@ class HttpGatewayTest {
     }
 
     private HttpResponse<String> withTimeout(String path, String body, String timeout) throws Exception {
-        return client.send(
-                HttpRequest.newBuilder(uri(path))
-                        .header("Grpc-Timeout", timeout)
-                        .POST(HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return node.send(TestNode.request(node.port(), "POST", path, body).header("Grpc-Timeout", timeout));
     }
 
     @Test
     void shouldAllowCrossOriginRequests() throws Exception {
-        HttpResponse<String> answer = client.send(
-                HttpRequest.newBuilder(uri("/v3/kv/range"))
-                        .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> answer = node.send(TestNode.request(node.port(), "OPTIONS", "/v3/kv/range", ""));
         assertEquals(200, answer.statusCode());
         assertEquals("", answer.body());
         assertEquals(
                 "*", answer.headers().firstValue("Access-Control-Allow-Origin").orElse(""));
-        assertTrue(get("/version")
+        assertTrue(node.get("/version")
                 .headers()
                 .firstValue("Access-Control-Allow-Methods")
                 .isPresent());
@@ -225,75 +189,54 @@ class HttpGatewayTest {
     @Test
     void shouldAcceptSeveralRequestsForAStream() throws Exception {
         String answers =
-                post("/v3/lease/keepalive", "{\"ID\":\"5\"}\n{\"ID\":6}").body();
+                node.post("/v3/lease/keepalive", "{\"ID\":\"5\"}\n{\"ID\":6}").body();
         assertTrue(answers.contains("\"ID\":\"5\"") && answers.contains("\"ID\":\"6\""), answers);
         assertEquals(2, answers.lines().count());
-        assertEquals(400, post("/v3/lease/keepalive", "{\"ID\":5} {\"ID\":").statusCode());
+        assertEquals(
+                400, node.post("/v3/lease/keepalive", "{\"ID\":5} {\"ID\":").statusCode());
     }
 
     @Test
     void shouldServeVersionAndHealth() throws Exception {
         assertEquals(
                 "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}",
-                get("/version").body());
-        assertEquals("{\"health\":\"true\",\"reason\":\"\"}", get("/health").body());
-        assertEquals("ok\n", get("/livez").body());
-        assertEquals("[+]serializable_read ok\nok\n", get("/livez?verbose").body());
+                node.get("/version").body());
+        assertEquals(
+                "{\"health\":\"true\",\"reason\":\"\"}", node.get("/health").body());
+        assertEquals("ok\n", node.get("/livez").body());
+        assertEquals("[+]serializable_read ok\nok\n", node.get("/livez?verbose").body());
         assertEquals(
                 "[+]data_corruption ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n",
-                get("/readyz?verbose&exclude=serializable_read").body());
-        assertEquals("ok\n", get("/readyz/non_learner").body());
-        assertTrue(get("/metrics").body().contains("\netcd_server_has_leader 1\n"));
+                node.get("/readyz?verbose&exclude=serializable_read").body());
+        assertEquals("ok\n", node.get("/readyz/non_learner").body());
+        assertTrue(node.get("/metrics").body().contains("\netcd_server_has_leader 1\n"));
     }
 
     @Test
     void shouldAnswerPipelinedRequestsInOrder() throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-            String one = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";
-            String put = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}";
-            String last = "GET /livez HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
-            socket.getOutputStream().write((one + put + one + last).getBytes(StandardCharsets.US_ASCII));
-            String all = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            int error = all.indexOf("key is not provided");
-            assertTrue(all.indexOf("etcdserver") < error && error < all.lastIndexOf("etcdcluster"), all);
-            assertTrue(all.endsWith("ok\n"), all);
-        }
+        String one = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";
+        String put = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}";
+        String last = "GET /livez HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+        String all = node.exchange(one + put + one + last);
+        int error = all.indexOf("key is not provided");
+        assertTrue(all.indexOf("etcdserver") < error && error < all.lastIndexOf("etcdcluster"), all);
+        assertTrue(all.endsWith("ok\n"), all);
     }
 
     /** Pages that query the node finish later than the others, so each must wait for the previous one. */
     @Test
     void shouldAnswerPipelinedPagesInOrder() throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-            String health = "GET /health HTTP/1.1\r\nHost: x\r\n\r\n";
-            String version = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";
-            String last = "GET /nothing HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
-            String requests = (health + version).repeat(PIPELINED) + last;
-            socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
-            String all = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            int position = 0;
-            for (int i = 0; i < PIPELINED; i++) {
-                int healthy = all.indexOf("\"health\":", position);
-                position = all.indexOf("\"etcdserver\":", position);
-                assertTrue(0 < healthy && healthy < position, all);
-                position++;
-            }
-            assertTrue(all.endsWith("404 page not found\n"), all);
+        String health = "GET /health HTTP/1.1\r\nHost: x\r\n\r\n";
+        String version = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";
+        String last = "GET /nothing HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+        String all = node.exchange((health + version).repeat(PIPELINED) + last);
+        int position = 0;
+        for (int i = 0; i < PIPELINED; i++) {
+            int healthy = all.indexOf("\"health\":", position);
+            position = all.indexOf("\"etcdserver\":", position);
+            assertTrue(0 < healthy && healthy < position, all);
+            position++;
         }
-    }
-
-    private HttpResponse<String> post(String path, String body) throws IOException, InterruptedException {
-        return client.send(
-                HttpRequest.newBuilder(uri(path))
-                        .POST(HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-    }
-
-    private HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return client.send(HttpRequest.newBuilder(uri(path)).build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private URI uri(String path) {
-        return URI.create("http://127.0.0.1:" + node.port() + path);
+        assertTrue(all.endsWith("404 page not found\n"), all);
     }
 }

@@ -1,5 +1,11 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.compaction;
+import static io.stele.gateway.Rpc.delete;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.putOp;
+import static io.stele.gateway.Rpc.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,18 +13,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.stele.gateway.etcdserverpb.CompactionRequest;
-import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
-import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseLeasesRequest;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveRequest;
 import io.stele.gateway.etcdserverpb.PutRequest;
-import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
-import io.stele.gateway.etcdserverpb.RequestOp;
-import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.source.EtcdSourceProvider;
 import io.stele.server.cli.Main;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code stele import-etcd}, with a node of this build as the etcd that it reads. */
 @Tag("slow")
 final class ImportTest {
-    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final int KEYS = 200;
 
     @TempDir
@@ -54,15 +52,15 @@ final class ImportTest {
         RangeResponse there;
         try (TestNode source = new TestNode(directory.resolve("source"))) {
             fill(source);
-            there = all(KVGrpc.newBlockingStub(source.channel()));
+            there = all(source.kv());
             assertEquals(0, Main.run(arguments(source, imported.resolve("data"))));
         }
         try (TestNode node = new TestNode(imported)) {
-            var kv = KVGrpc.newBlockingStub(node.channel());
+            var kv = node.kv();
             RangeResponse here = all(kv);
             assertEquals(there.getKvsList(), here.getKvsList());
             assertEquals(there.getHeader().getRevision(), here.getHeader().getRevision());
-            var lease = LeaseGrpc.newBlockingStub(node.channel());
+            var lease = node.leases();
             assertEquals(
                     2,
                     lease.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount());
@@ -70,12 +68,9 @@ final class ImportTest {
                     LeaseTimeToLiveRequest.newBuilder().setID(7).setKeys(true).build());
             assertEquals(600, kept.getGrantedTTL());
             assertTrue(kept.getKeysCount() > 0);
-            long next = put(kv, key(0), "new").getRevision();
+            long next = node.put(key(0), "new");
             assertEquals(there.getHeader().getRevision() + 1, next);
-            kv.compact(CompactionRequest.newBuilder()
-                    .setRevision(next)
-                    .setPhysical(true)
-                    .build());
+            kv.compact(compaction(next).setPhysical(true).build());
             assertEquals(here.getKvsCount(), all(kv).getKvsCount());
         }
     }
@@ -84,7 +79,7 @@ final class ImportTest {
     @Test
     void shouldGiveEachLogASaltOfItsOwn() throws IOException {
         try (TestNode source = new TestNode(directory.resolve("source"))) {
-            put(KVGrpc.newBlockingStub(source.channel()), "a", "1");
+            source.put("a", "1");
             long[] salts = new long[2];
             for (int i = 0; i < salts.length; i++) {
                 Path target = directory.resolve("target" + i);
@@ -106,9 +101,8 @@ final class ImportTest {
     @Test
     void shouldReadAnOlderRevisionWhenAsked() {
         try (TestNode source = new TestNode(directory)) {
-            var kv = KVGrpc.newBlockingStub(source.channel());
-            long first = put(kv, "a", "1").getRevision();
-            put(kv, "b", "2");
+            long first = source.put("a", "1");
+            source.put("b", "2");
             try (KeySource open = new EtcdSourceProvider().open(url(source.port()), null, first, TlsSettings.NONE)) {
                 assertEquals(1, open.keyCount());
                 assertFalse(open.next(key -> assertEquals(first, key.modRevision())));
@@ -119,11 +113,11 @@ final class ImportTest {
     @Test
     void shouldReportACompactionDuringTheImport() {
         try (TestNode source = new TestNode(directory)) {
-            var kv = KVGrpc.newBlockingStub(source.channel());
-            put(kv, "a", "1");
+            var kv = source.kv();
+            source.put("a", "1");
             try (KeySource open = new EtcdSourceProvider().open(url(source.port()), null, 0, TlsSettings.NONE)) {
-                long newer = put(kv, "a", "2").getRevision();
-                kv.compact(CompactionRequest.newBuilder().setRevision(newer).build());
+                long newer = source.put("a", "2");
+                kv.compact(compaction(newer).build());
                 var failure = assertThrows(KeySourceException.class, () -> open.next(key -> {}));
                 assertTrue(failure.getMessage().contains("was compacted"), failure.getMessage());
             }
@@ -143,7 +137,7 @@ final class ImportTest {
     @Test
     void shouldLeaveNothingBehindWhenItFails() throws IOException {
         try (TestNode source = new TestNode(directory.resolve("source"))) {
-            put(KVGrpc.newBlockingStub(source.channel()), "a", "1");
+            source.put("a", "1");
             Path target = directory.resolve("target");
             String[] arguments = arguments(source, target);
             assertEquals(1, Main.run(new String[] {
@@ -160,17 +154,17 @@ final class ImportTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        String url = url(port);
-        var failure = assertThrows(
-                KeySourceException.class, () -> new EtcdSourceProvider().open(url, null, 0, TlsSettings.NONE));
-        assertTrue(failure.getMessage().startsWith("cannot reach etcd at " + url), failure.getMessage());
+        assertUnreachable(url(port));
         assertThrows(
                 KeySourceException.class, () -> new EtcdSourceProvider().open("localhost", null, 0, TlsSettings.NONE));
     }
 
     @Test
     void shouldLookUpAHostWithAnUnderscoreInItsName() {
-        String url = "http://no_such_host.invalid:2379";
+        assertUnreachable("http://no_such_host.invalid:2379");
+    }
+
+    private static void assertUnreachable(String url) {
         var failure = assertThrows(
                 KeySourceException.class, () -> new EtcdSourceProvider().open(url, null, 0, TlsSettings.NONE));
         assertTrue(failure.getMessage().startsWith("cannot reach etcd at " + url), failure.getMessage());
@@ -192,12 +186,10 @@ final class ImportTest {
             assertTrue(said.contains("authentication is disabled in the new cluster"), said);
         }
         try (TestNode node = new TestNode(directory)) {
-            assertEquals(
-                    EtcdWithUsers.KEYS,
-                    all(KVGrpc.newBlockingStub(node.channel())).getKvsCount());
+            assertEquals(EtcdWithUsers.KEYS, all(node.kv()).getKvsCount());
             assertEquals(
                     EtcdWithUsers.LEASES,
-                    LeaseGrpc.newBlockingStub(node.channel())
+                    node.leases()
                             .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                             .getLeasesCount());
         }
@@ -235,42 +227,31 @@ final class ImportTest {
     }
 
     private static void fill(TestNode source) {
-        var kv = KVGrpc.newBlockingStub(source.channel());
-        var lease = LeaseGrpc.newBlockingStub(source.channel());
-        lease.leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build());
-        lease.leaseGrant(LeaseGrantRequest.newBuilder().setID(-8).setTTL(60).build());
+        var kv = source.kv();
+
+        source.grant(7, 600);
+        source.grant(-8, 60);
         Random random = new Random(1);
         for (int i = 0; i < KEYS; i++) {
             kv.put(PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key(random.nextInt(KEYS))))
+                    .setKey(bytes(key(random.nextInt(KEYS))))
                     .setValue(ByteString.copyFrom(new byte[random.nextInt(20_000)]))
                     .setLease(i % 7 == 0 ? 7 : 0)
                     .build());
         }
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (String name : new String[] {"txn/2", "txn/1", "txn/3"}) {
-            txn.addSuccess(RequestOp.newBuilder()
-                    .setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(name))));
+            txn.addSuccess(putOp(put(name, "")));
         }
         kv.txn(txn.build());
-        kv.deleteRange(DeleteRangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("txn/1"))
-                .build());
+        kv.deleteRange(delete("txn/1", "").build());
     }
 
     private static String key(int i) {
         return "key/" + i;
     }
 
-    private static ResponseHeader put(KVGrpc.KVBlockingStub kv, String key, String value) {
-        return kv.put(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .setValue(ByteString.copyFromUtf8(value))
-                        .build())
-                .getHeader();
-    }
-
     private static RangeResponse all(KVGrpc.KVBlockingStub kv) {
-        return kv.range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build());
+        return kv.range(range("\0", "\0").build());
     }
 }

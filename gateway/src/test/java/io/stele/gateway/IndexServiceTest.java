@@ -7,38 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Label indexes as JSON over HTTP. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class IndexServiceTest {
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private TestNode node;
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
     @Test
     void shouldPaginateAQueryAtOneRevision() throws Exception {
@@ -77,10 +61,8 @@ class IndexServiceTest {
     void shouldStreamTransitionsFromAPastRevisionUntilTheIndexIsDropped() throws Exception {
         long start = revision(create("w")) + 1;
         put("w/1", "web");
-        HttpRequest watch =
-                request("stele/watch", range("w") + ",'selector':'app=web','start_revision':" + start + "}");
-        try (Stream<String> stream =
-                client.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
+        String watch = range("w") + ",'selector':'app=web','start_revision':" + start + "}";
+        try (Stream<String> stream = node.lines("/v3/stele/watch", watch.replace('\'', '"'))) {
             Iterator<String> lines = stream.iterator();
             assertTrue(lines.next().contains("\"created\":true"));
             assertTrue(lines.next().matches(".*\"events\":\\[\\{\"kv\".*\"transition\":\"ENTERED\".*"));
@@ -139,21 +121,19 @@ class IndexServiceTest {
     }
 
     private JsonObject ok(String path, String body) throws Exception {
-        HttpResponse<String> response = client.send(request(path, body), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = post(path, body);
         assertEquals(200, response.statusCode(), response.body());
         return JsonParser.parseString(response.body()).getAsJsonObject();
     }
 
     private void assertError(int status, String cause, String path, String body) throws Exception {
-        HttpResponse<String> response = client.send(request(path, body), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = post(path, body);
         assertEquals(status, response.statusCode(), response.body());
         assertTrue(response.body().contains(cause), response.body());
     }
 
-    private HttpRequest request(String path, String body) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + "/v3/" + path))
-                .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-                .build();
+    private HttpResponse<String> post(String path, String body) throws Exception {
+        return node.post("/v3/" + path, body.replace('\'', '"'));
     }
 
     private static String base64(String text) {

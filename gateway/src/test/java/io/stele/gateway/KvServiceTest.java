@@ -1,5 +1,14 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.assertRefused;
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.compaction;
+import static io.stele.gateway.Rpc.delete;
+import static io.stele.gateway.Rpc.get;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.putOp;
+import static io.stele.gateway.Rpc.range;
+import static io.stele.gateway.Rpc.requireLeader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,15 +16,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
-import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.PutResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
@@ -30,9 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -41,42 +43,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(Lifecycle.PER_CLASS)
 class KvServiceTest {
-    private TestNode node;
-    private KVGrpc.KVBlockingStub kv;
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-        kv = KVGrpc.newBlockingStub(node.channel());
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    private final KVGrpc.KVBlockingStub kv = node.kv();
 
     /** The value was stored under a higher limit, or through a member that has one. */
     @Test
     void shouldReadAValueThatIsLongerThanRequestsMayBe(@TempDir Path directory) {
         String value = "v".repeat(2_600_000);
         try (TestNode generous = new TestNode(directory, "--max-request-bytes=3145728")) {
-            var unused = KVGrpc.newBlockingStub(generous.channel()).put(put("long/1", value));
+            var unused = generous.kv().put(put("long/1", value));
         }
         try (TestNode strict = new TestNode(directory)) {
-            KVGrpc.KVBlockingStub store = KVGrpc.newBlockingStub(strict.channel());
+            KVGrpc.KVBlockingStub store = strict.kv();
             var unused = store.put(put("long/0", "short"));
-            assertEquals(
-                    value,
-                    store.range(RangeRequest.newBuilder()
-                                    .setKey(bytes("long/1"))
-                                    .build())
-                            .getKvs(0)
-                            .getValue()
-                            .toStringUtf8());
-            RangeRequest both = RangeRequest.newBuilder()
-                    .setKey(bytes("long/"))
-                    .setRangeEnd(bytes("long0"))
-                    .build();
+            assertEquals(value, store.range(get("long/1")).getKvs(0).getValue().toStringUtf8());
+            RangeRequest both = range("long/", "long0").build();
             assertEquals(2, store.range(both).getKvsCount());
         }
     }
@@ -85,17 +69,12 @@ class KvServiceTest {
     void shouldPutAndGetAndDelete() {
         long revision = kv.put(put("plain/a", "1")).getHeader().getRevision();
         assertEquals(revision + 1, kv.put(put("plain/a", "2")).getHeader().getRevision());
-        KeyValue pair = kv.range(
-                        RangeRequest.newBuilder().setKey(bytes("plain/a")).build())
-                .getKvs(0);
+        KeyValue pair = kv.range(get("plain/a")).getKvs(0);
         assertEquals("2", pair.getValue().toStringUtf8());
         assertEquals(2, pair.getVersion());
         assertEquals(revision, pair.getCreateRevision());
         assertEquals(revision + 1, pair.getModRevision());
-        DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
-                .setKey(bytes("plain/a"))
-                .setPrevKv(true)
-                .build();
+        DeleteRangeRequest delete = delete("plain/a", "").setPrevKv(true).build();
         assertEquals("2", kv.deleteRange(delete).getPrevKvs(0).getValue().toStringUtf8());
         assertEquals(0, kv.deleteRange(delete).getDeleted());
     }
@@ -106,13 +85,11 @@ class KvServiceTest {
         for (int i = 0; i < 50; i++) {
             TxnRequest.Builder hundred = TxnRequest.newBuilder();
             for (int k = 0; k < 100; k++) {
-                hundred.addSuccess(RequestOp.newBuilder().setRequestPut(put("many/" + (100 * i + k), "")));
+                hundred.addSuccess(putOp(put("many/" + (100 * i + k), "")));
             }
             kv.txn(hundred.build());
         }
-        RangeResponse newest = kv.range(RangeRequest.newBuilder()
-                .setKey(bytes("many/"))
-                .setRangeEnd(bytes("many0"))
+        RangeResponse newest = kv.range(range("many/", "many0")
                 .setSortTarget(RangeRequest.SortTarget.MOD)
                 .setSortOrder(RangeRequest.SortOrder.DESCEND)
                 .setLimit(1)
@@ -124,15 +101,10 @@ class KvServiceTest {
     @Test
     void shouldSortAStreamByItsTargetWhenNoOrderIsGiven() {
         for (String pair : List.of("a3", "b1", "c2")) {
-            kv.put(PutRequest.newBuilder()
-                    .setKey(bytes("streamed/" + pair))
-                    .setValue(bytes(pair.substring(1)))
-                    .build());
+            kv.put(put("streamed/" + pair, pair.substring(1)));
         }
         StringBuilder values = new StringBuilder();
-        kv.rangeStream(RangeRequest.newBuilder()
-                        .setKey(bytes("streamed/"))
-                        .setRangeEnd(bytes("streamed0"))
+        kv.rangeStream(range("streamed/", "streamed0")
                         .setSortTarget(RangeRequest.SortTarget.VALUE)
                         .build())
                 .forEachRemaining(chunk -> chunk.getRangeResponse()
@@ -146,10 +118,7 @@ class KvServiceTest {
         for (int i = 0; i < 15; i++) {
             kv.put(put("wide/" + i, Integer.toString(i % 10).repeat(1_000_000)));
         }
-        RangeRequest all = RangeRequest.newBuilder()
-                .setKey(bytes("wide/"))
-                .setRangeEnd(bytes("wide0"))
-                .build();
+        RangeRequest all = range("wide/", "wide0").build();
         List<RangeRequest> ranges = List.of(
                 all,
                 all.toBuilder().clearRangeEnd().build(),
@@ -172,8 +141,7 @@ class KvServiceTest {
     @Test
     void shouldAnswerAGuardedUpdateLikeAnyTransaction() {
         for (boolean isNew : List.of(true, false)) {
-            RequestOp put =
-                    RequestOp.newBuilder().setRequestPut(put("guarded", "v")).build();
+            RequestOp put = putOp(put("guarded", "v"));
             TxnResponse response = kv.txn(TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder().setKey(bytes("guarded")).setVersion(0))
                     .addSuccess(put)
@@ -196,27 +164,18 @@ class KvServiceTest {
     void shouldServeOthersWhileAnAnswerIsTooLong() throws Exception {
         ByteString value = ByteString.copyFrom(new byte[1_000_000]);
         for (int i = 0; i < 30; i++) {
-            kv.put(PutRequest.newBuilder()
-                    .setKey(bytes("long/" + i))
-                    .setValue(value)
-                    .build());
+            kv.put(put("long/" + i, value));
         }
         KVGrpc.KVFutureStub future = KVGrpc.newFutureStub(node.channel());
-        var deleted = future.deleteRange(DeleteRangeRequest.newBuilder()
-                .setKey(bytes("long/"))
-                .setRangeEnd(bytes("long0"))
-                .setPrevKv(true)
-                .build());
+        var deleted =
+                future.deleteRange(delete("long/", "long0").setPrevKv(true).build());
         while (!deleted.isDone()) {
             kv.put(put("short", "1"));
         }
         Status failure = Status.fromThrowable(assertThrows(ExecutionException.class, deleted::get));
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, failure.getCode());
         assertEquals("stele: the reply is too long; read the keys in ranges (limit: 20 MiB)", failure.getDescription());
-        RangeRequest rest = RangeRequest.newBuilder()
-                .setKey(bytes("long/"))
-                .setRangeEnd(bytes("long0"))
-                .build();
+        RangeRequest rest = range("long/", "long0").build();
         assertEquals(0, kv.range(rest).getCount(), "what was done stays done");
     }
 
@@ -228,10 +187,7 @@ class KvServiceTest {
         ByteString value = ByteString.copyFrom(new byte[1_300_000]);
         List<ListenableFuture<PutResponse>> answers = new ArrayList<>();
         for (int i = 0; i < 72; i++) {
-            answers.add(future.put(PutRequest.newBuilder()
-                    .setKey(bytes("big/" + i % 4))
-                    .setValue(value)
-                    .build()));
+            answers.add(future.put(put("big/" + i % 4, value)));
         }
         for (ListenableFuture<PutResponse> answer : answers) {
             assertTrue(answer.get().getHeader().getRevision() > 1);
@@ -242,25 +198,17 @@ class KvServiceTest {
     @Test
     void shouldStoreTheValuesOfPipelinedPutsAndTransactions() throws Exception {
         KVGrpc.KVFutureStub future = KVGrpc.newFutureStub(node.channel());
-        Metadata requireLeader = new Metadata();
-        requireLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        List<KVGrpc.KVFutureStub> stubs = List.of(
-                future,
-                future.withCompression("gzip"),
-                future.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(requireLeader)));
+
+        List<KVGrpc.KVFutureStub> stubs =
+                List.of(future, future.withCompression("gzip"), future.withInterceptors(requireLeader()));
         Random random = new Random(3);
         List<PutRequest> puts = new ArrayList<>();
         List<ListenableFuture<?>> answers = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             byte[] value = new byte[random.nextInt(1 << (10 + random.nextInt(8)))];
             random.nextBytes(value);
-            PutRequest put = PutRequest.newBuilder()
-                    .setKey(bytes("pipelined/" + i))
-                    .setValue(ByteString.copyFrom(value))
-                    .build();
-            TxnRequest txn = TxnRequest.newBuilder()
-                    .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-                    .build();
+            PutRequest put = put("pipelined/" + i, value);
+            TxnRequest txn = TxnRequest.newBuilder().addSuccess(putOp(put)).build();
             KVGrpc.KVFutureStub stub = stubs.get(i % stubs.size());
             puts.add(put);
             answers.add(i % 2 == 0 ? stub.put(put) : stub.txn(txn));
@@ -276,7 +224,7 @@ class KvServiceTest {
     @Test
     void shouldIdentifyTheMemberInTheHeader() {
         var header = kv.put(put("header", "1")).getHeader();
-        var status = MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
+        var status = node.maintenance().status(StatusRequest.getDefaultInstance());
         assertEquals(status.getHeader().getClusterId(), header.getClusterId());
         assertEquals(status.getLeader(), header.getMemberId());
         assertEquals(status.getRaftTerm(), header.getRaftTerm());
@@ -291,14 +239,12 @@ class KvServiceTest {
                         .setKey(bytes("txn/a"))
                         .setTarget(Compare.CompareTarget.VERSION)
                         .setVersion(0))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(put("txn/b", "inner")))
+                .addSuccess(putOp(put("txn/b", "inner")))
                 .build();
         TxnRequest outer = TxnRequest.newBuilder()
-                .addSuccess(RequestOp.newBuilder().setRequestPut(put("txn/a", "outer")))
+                .addSuccess(putOp(put("txn/a", "outer")))
                 .addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestRange(
-                                RangeRequest.newBuilder().setKey(bytes("txn/")).setRangeEnd(bytes("txn0"))))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(range("txn/", "txn0")))
                 .build();
         TxnResponse response = kv.txn(outer);
         assertTrue(response.getSucceeded());
@@ -315,91 +261,51 @@ class KvServiceTest {
         byte[] value = new byte[100_000];
         for (int i = 0; i < 64; i++) {
             random.nextBytes(value);
-            var unused = kv.put(PutRequest.newBuilder()
-                    .setKey(bytes(String.format("large/%03d", i)))
-                    .setValue(ByteString.copyFrom(value))
-                    .build());
+            var unused = kv.put(put(String.format("large/%03d", i), value));
         }
-        RangeResponse response = kv.range(RangeRequest.newBuilder()
-                .setKey(bytes("large/"))
-                .setRangeEnd(bytes("large0"))
-                .setLimit(60)
-                .build());
+        RangeResponse response = kv.range(range("large/", "large0").setLimit(60).build());
         assertEquals(60, response.getKvsCount());
         assertEquals(64, response.getCount());
         assertTrue(response.getMore());
         assertEquals("large/059", response.getKvs(59).getKey().toStringUtf8());
         assertEquals(
-                ByteString.copyFrom(value),
-                kv.range(RangeRequest.newBuilder().setKey(bytes("large/063")).build())
-                        .getKvs(0)
-                        .getValue());
+                ByteString.copyFrom(value), kv.range(get("large/063")).getKvs(0).getValue());
     }
 
     @Test
     void shouldRefuseWithEtcdsCodesAndTexts() {
-        refused(
-                Status.Code.INVALID_ARGUMENT,
-                "etcdserver: key is not provided",
-                () -> kv.range(RangeRequest.getDefaultInstance()));
-        refused(
-                Status.Code.OUT_OF_RANGE,
-                "etcdserver: mvcc: required revision is a future revision",
-                () -> kv.compact(
-                        CompactionRequest.newBuilder().setRevision(1L << 40).build()));
-        refused(
-                Status.Code.INVALID_ARGUMENT,
-                "etcdserver: duplicate key given in txn request",
+        assertRefused(
+                "INVALID_ARGUMENT: etcdserver: key is not provided", () -> kv.range(RangeRequest.getDefaultInstance()));
+        assertRefused(
+                "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision",
+                () -> kv.compact(compaction(1L << 40).build()));
+        assertRefused(
+                "INVALID_ARGUMENT: etcdserver: duplicate key given in txn request",
                 () -> kv.txn(TxnRequest.newBuilder()
-                        .addSuccess(RequestOp.newBuilder().setRequestPut(put("a", "1")))
-                        .addSuccess(RequestOp.newBuilder().setRequestPut(put("a", "2")))
+                        .addSuccess(putOp(put("a", "1")))
+                        .addSuccess(putOp(put("a", "2")))
                         .build()));
-        refused(
-                Status.Code.INVALID_ARGUMENT,
-                "etcdserver: key not found",
+        assertRefused(
+                "INVALID_ARGUMENT: etcdserver: key not found",
                 () -> kv.txn(TxnRequest.newBuilder()
                         .addSuccess(RequestOp.getDefaultInstance())
                         .build()));
-        refused(
-                Status.Code.INVALID_ARGUMENT,
-                "etcdserver: invalid sort option",
-                () -> kv.range(RangeRequest.newBuilder()
-                        .setKey(bytes("a"))
-                        .setSortOrderValue(77)
-                        .build()));
-        refused(
-                Status.Code.INVALID_ARGUMENT,
-                "etcdserver: request is too large",
-                () -> kv.put(PutRequest.newBuilder()
-                        .setKey(bytes("a"))
-                        .setValue(ByteString.copyFrom(new byte[1536 * 1024]))
-                        .build()));
+        assertRefused(
+                "INVALID_ARGUMENT: etcdserver: invalid sort option",
+                () -> kv.range(range("a", "").setSortOrderValue(77).build()));
+        assertRefused(
+                "INVALID_ARGUMENT: etcdserver: request is too large", () -> kv.put(put("a", new byte[1536 * 1024])));
     }
 
     @Test
     void shouldLeaveOutValuesAndCountOnRequest() {
         var unused = kv.put(put("count/a", "1"));
-        RangeRequest.Builder all =
-                RangeRequest.newBuilder().setKey(bytes("count/")).setRangeEnd(bytes("count0"));
+        RangeRequest.Builder all = range("count/", "count0");
         RangeResponse counted = kv.range(all.setCountOnly(true).build());
         assertEquals(1, counted.getCount());
         assertEquals(0, counted.getKvsCount());
         assertFalse(counted.getMore());
         RangeResponse keys = kv.range(all.setCountOnly(false).setKeysOnly(true).build());
         assertTrue(keys.getKvs(0).getValue().isEmpty());
-    }
-
-    private static void refused(Status.Code code, String text, Supplier<Object> call) {
-        StatusRuntimeException refusal = assertThrows(StatusRuntimeException.class, call::get);
-        assertEquals(text, refusal.getStatus().getDescription());
-        assertEquals(code, refusal.getStatus().getCode());
-    }
-
-    private static PutRequest put(String key, String value) {
-        return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

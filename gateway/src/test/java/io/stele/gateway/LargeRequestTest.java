@@ -1,22 +1,17 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.SnapshotRequest;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.OutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -31,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LargeRequestTest {
     private static final String[] FLAGS = {"--max-request-bytes=33554432", "--wal-segment-bytes=67108864"};
-    private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
     private final ByteString value = randomBytes(21 << 20);
 
@@ -42,17 +36,18 @@ class LargeRequestTest {
                 OutputStream out = Files.newOutputStream(backup)) {
             String encoded = "\"value\":\"" + Base64.getEncoder().encodeToString(value.toByteArray()) + '"';
             assertEquals(
-                    200, post(node, "put", "{\"key\":\"aw==\"," + encoded + "}").statusCode());
-            assertTrue(post(node, "range", "{\"key\":\"aw==\"}").body().contains(encoded));
-            ManagedChannel channel = node.channel();
+                    200,
+                    node.post("/v3/kv/put", "{\"key\":\"aw==\"," + encoded + "}")
+                            .statusCode());
+            assertTrue(node.post("/v3/kv/range", "{\"key\":\"aw==\"}").body().contains(encoded));
+
             PutRequest replacement = PutRequest.newBuilder()
-                    .setKey(KEY)
+                    .setKey(bytes("k"))
                     .setIgnoreValue(true)
                     .setPrevKv(true)
                     .build();
-            assertTrue(value.equals(
-                    KVGrpc.newBlockingStub(channel).put(replacement).getPrevKv().getValue()));
-            var parts = MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
+            assertTrue(value.equals(node.kv().put(replacement).getPrevKv().getValue()));
+            var parts = node.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
             while (parts.hasNext()) {
                 ByteString part = parts.next().getBlob();
                 assertTrue(part.size() <= 1 << 20, "gRPC clients take 4 MiB by default");
@@ -67,23 +62,12 @@ class LargeRequestTest {
     void shouldRefuseItAtFeatureLevelOne(@TempDir Path directory) {
         try (TestNode node = new TestNode(
                 directory, "--max-request-bytes=9000000", "--wal-segment-bytes=20971520", "--feature-level-max=1")) {
-            PutRequest put = PutRequest.newBuilder()
-                    .setKey(KEY)
-                    .setValue(value.substring(0, 8 << 20))
-                    .build();
-            var kv = KVGrpc.newBlockingStub(node.channel());
+            PutRequest put = put("k", value.substring(0, 8 << 20));
+            var kv = node.kv();
             String message = assertThrows(StatusRuntimeException.class, () -> kv.put(put))
                     .getMessage();
             assertTrue(message.contains("level 2 is needed"), message);
         }
-    }
-
-    private static HttpResponse<String> post(TestNode node, String method, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + "/v3/kv/" + method))
-                .version(HttpClient.Version.HTTP_1_1)
-                .POST(HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     private static ByteString randomBytes(int length) {

@@ -1,17 +1,14 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.assertRefused;
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
-import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
-import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.v3electionpb.CampaignRequest;
 import io.stele.gateway.v3electionpb.CampaignResponse;
@@ -24,33 +21,21 @@ import io.stele.gateway.v3lockpb.LockGrpc;
 import io.stele.gateway.v3lockpb.LockRequest;
 import io.stele.gateway.v3lockpb.LockResponse;
 import io.stele.gateway.v3lockpb.UnlockRequest;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(Lifecycle.PER_CLASS)
 class LockAndElectionTest {
     private static final long WAIT_MAX_SECONDS = 30;
 
-    private TestNode node;
-    private ManagedChannel channel;
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-        channel = node.channel();
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    private final ManagedChannel channel = node.channel();
 
     @Test
     void shouldGrantALockInQueueOrder() throws Exception {
@@ -108,9 +93,7 @@ class LockAndElectionTest {
 
     @Test
     void shouldNameTheKeyOfANegativeLeaseAsEtcdDoes() throws Exception {
-        var granted = LeaseGrpc.newBlockingStub(channel)
-                .leaseGrant(
-                        LeaseGrantRequest.newBuilder().setID(-26).setTTL(600).build());
+        var granted = node.grant(-26, 600);
         LockResponse held = LockGrpc.newFutureStub(channel)
                 .lock(request("negative", granted.getID()))
                 .get(WAIT_MAX_SECONDS, TimeUnit.SECONDS);
@@ -122,10 +105,7 @@ class LockAndElectionTest {
         ElectionGrpc.ElectionFutureStub election = ElectionGrpc.newFutureStub(channel);
         ElectionGrpc.ElectionBlockingStub blocking = ElectionGrpc.newBlockingStub(channel);
         LeaderRequest who = LeaderRequest.newBuilder().setName(bytes("post")).build();
-        assertEquals(
-                "UNKNOWN: election: no leader",
-                assertThrows(StatusRuntimeException.class, () -> blocking.leader(who))
-                        .getMessage());
+        assertRefused("UNKNOWN: election: no leader", () -> blocking.leader(who));
         CampaignResponse elected = election.campaign(campaign("a")).get(WAIT_MAX_SECONDS, TimeUnit.SECONDS);
         ListenableFuture<CampaignResponse> waiting = election.campaign(campaign("b"));
         Iterator<LeaderResponse> observed = blocking.observe(who);
@@ -145,26 +125,18 @@ class LockAndElectionTest {
                 waiting.get(WAIT_MAX_SECONDS, TimeUnit.SECONDS).getLeader().getName());
         assertEquals("b", observed.next().getKv().getValue().toStringUtf8());
         assertEquals("b", blocking.leader(who).getKv().getValue().toStringUtf8());
-        assertEquals(
+        assertRefused(
                 "UNKNOWN: election: not leader",
-                assertThrows(
-                                StatusRuntimeException.class,
-                                () -> blocking.proclaim(ProclaimRequest.newBuilder()
-                                        .setLeader(elected.getLeader())
-                                        .build()))
-                        .getMessage());
-        assertEquals(
+                () -> blocking.proclaim(ProclaimRequest.newBuilder()
+                        .setLeader(elected.getLeader())
+                        .build()));
+        assertRefused(
                 "UNKNOWN: \"leader\" field must be provided",
-                assertThrows(
-                                StatusRuntimeException.class,
-                                () -> blocking.proclaim(ProclaimRequest.getDefaultInstance()))
-                        .getMessage());
+                () -> blocking.proclaim(ProclaimRequest.getDefaultInstance()));
     }
 
     private long lease() {
-        return LeaseGrpc.newBlockingStub(channel)
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
-                .getID();
+        return node.grant(600).getID();
     }
 
     private static LockRequest request(String name, long lease) {
@@ -190,15 +162,9 @@ class LockAndElectionTest {
     }
 
     private long count(String prefix) {
-        RangeRequest request = RangeRequest.newBuilder()
-                .setKey(bytes(prefix))
-                .setRangeEnd(bytes(prefix.substring(0, prefix.length() - 1) + '0'))
+        RangeRequest request = range(prefix, prefix.substring(0, prefix.length() - 1) + '0')
                 .setCountOnly(true)
                 .build();
-        return KVGrpc.newBlockingStub(channel).range(request).getCount();
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
+        return node.kv().range(request).getCount();
     }
 }

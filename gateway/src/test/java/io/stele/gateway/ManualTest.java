@@ -3,7 +3,6 @@ package io.stele.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +43,7 @@ class ManualTest {
         Set<String> exported;
         try (TestNode node = new TestNode(directory, "--metrics", "extensive")) {
             // Latency histograms appear with the first call.
-            var unused = MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
+            var unused = node.maintenance().status(StatusRequest.getDefaultInstance());
             exported = find("(?m)^# TYPE (.*)$", node.metrics());
         }
         String page = read("docs/metrics.md").replace("` | ", " ");

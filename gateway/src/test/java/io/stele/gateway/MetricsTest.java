@@ -1,42 +1,32 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.delete;
+import static io.stele.gateway.Rpc.get;
+import static io.stele.gateway.Rpc.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
-import io.stele.gateway.etcdserverpb.LeaseGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
-import io.stele.gateway.etcdserverpb.RangeRequest;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(Lifecycle.PER_CLASS)
 class MetricsTest {
     private static final Pattern SAMPLE = Pattern.compile(
             "([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-z_]+=\"[^\"\\\\\n]*\",?)+})? (-?[0-9.]+(?:E-?[0-9]+)?)");
 
-    private final HttpClient client = HttpClient.newHttpClient();
-    private TestNode node;
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
     /** The metrics page as a scraper parses it. */
     private static final class Page {
@@ -84,35 +74,16 @@ class MetricsTest {
         }
     }
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
     @Test
     void shouldCountRequests() throws Exception {
         Page before = scrape();
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
+        KVGrpc.KVBlockingStub kv = node.kv();
         for (int i = 0; i < 3; i++) {
-            kv.put(PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("key" + i))
-                    .setValue(ByteString.copyFromUtf8("v"))
-                    .build());
+            kv.put(put("key" + i, "v"));
         }
-        kv.range(RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("key1"))
-                .build());
-        kv.deleteRange(DeleteRangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("key"))
-                .setRangeEnd(ByteString.copyFromUtf8("kez"))
-                .build());
-        LeaseGrpc.newBlockingStub(node.channel())
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(100).build());
+        kv.range(get("key1"));
+        kv.deleteRange(delete("key", "kez").build());
+        node.grant(100);
         Page after = scrape();
         assertGrown(3, "etcd_mvcc_put_total", before, after);
         assertGrown(15, "etcd_debugging_mvcc_total_put_size_in_bytes", before, after);
@@ -135,8 +106,8 @@ class MetricsTest {
     @Test
     void shouldCountHealthChecks() throws Exception {
         double before = scrape().value("etcd_server_health_success");
-        get("/health");
-        get("/readyz");
+        node.get("/health");
+        node.get("/readyz");
         Page after = scrape();
         assertEquals(before + 1, after.value("etcd_server_health_success"));
         assertEquals(1, after.value("etcd_server_healthcheck{type=\"readyz\",name=\"linearizable_read\"}"));
@@ -147,12 +118,6 @@ class MetricsTest {
     }
 
     private Page scrape() throws IOException, InterruptedException {
-        return Page.parse(get("/metrics"));
-    }
-
-    private String get(String path) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + node.port() + path);
-        return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+        return Page.parse(node.metrics());
     }
 }

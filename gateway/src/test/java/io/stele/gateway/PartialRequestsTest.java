@@ -1,12 +1,9 @@
 package io.stele.gateway;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.netty.util.internal.PlatformDependent;
-import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,16 +12,13 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Hundreds of clients each send all but the end of a large request. Memory stays bounded, other clients are served, and
@@ -40,19 +34,8 @@ class PartialRequestsTest {
     /** After this many rounds without progress, each with another client's call, the server has stopped reading. */
     private static final int QUIET_ROUNDS = 10;
 
-    private TestNode node;
-    private KVGrpc.KVBlockingStub kv;
-
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-        kv = KVGrpc.newBlockingStub(node.channel());
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
     @Test
     void shouldBoundTheMemoryOfPartialJsonRequests() throws IOException {
@@ -88,7 +71,7 @@ class PartialRequestsTest {
     }
 
     private void exercise(byte[] request, String answer) throws IOException {
-        othersAreServed();
+        node.assertServes();
         long before = PlatformDependent.usedDirectMemory();
         long most = 0;
         List<Sender> senders = new ArrayList<>();
@@ -102,7 +85,7 @@ class PartialRequestsTest {
                         quiet = 0;
                     }
                 }
-                othersAreServed();
+                node.assertServes();
                 most = Math.max(most, PlatformDependent.usedDirectMemory() - before);
             }
             long kept = most;
@@ -120,19 +103,13 @@ class PartialRequestsTest {
                     senders.get(i).send(request.length);
                     ended += senders.get(i).hasEnded(answer) ? 1 : 0;
                 }
-                othersAreServed();
+                node.assertServes();
             }
         } finally {
             for (Sender sender : senders) {
                 sender.close();
             }
         }
-    }
-
-    private void othersAreServed() {
-        ByteString key = ByteString.copyFromUtf8("k");
-        var unused = kv.put(PutRequest.newBuilder().setKey(key).build());
-        assertEquals(1, kv.range(RangeRequest.newBuilder().setKey(key).build()).getCount());
     }
 
     private static byte[] bytes(String head, byte[] middle, String tail) {

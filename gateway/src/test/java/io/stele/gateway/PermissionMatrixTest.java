@@ -41,7 +41,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Request type × protocol × role. A method of the API or a request of the schema without a case fails the test. */
 final class PermissionMatrixTest {
     private static final long REVOKED_LEASE = 2;
+
+    @AutoClose
     private static SecuredNode secured;
 
     private final List<String> mismatches = new ArrayList<>();
@@ -76,11 +78,6 @@ final class PermissionMatrixTest {
         secured.asRoot("Campaign", "name:'k/e' lease:1");
         grantLeaseToRevoke();
         secured.asRoot("IndexCreate", "name:'k' prefix:'k/' format:'json'");
-    }
-
-    @AfterAll
-    static void stop() {
-        secured.close();
     }
 
     @Test

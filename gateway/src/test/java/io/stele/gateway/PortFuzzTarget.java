@@ -1,14 +1,13 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.attach;
+import static io.stele.gateway.Rpc.put;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.stub.MetadataUtils;
 import io.stele.gateway.SecuredNode.Role;
-import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.fuzz.FuzzTarget;
 import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.ClientHelloEncoder;
@@ -20,7 +19,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -107,44 +105,22 @@ public final class PortFuzzTarget extends Handler implements FuzzTarget {
     private static byte[] nativeSeed() {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         MessageHeaderEncoder header = new MessageHeaderEncoder();
+        ByteArrayOutputStream seed = new ByteArrayOutputStream();
         byte[] key = {'k'};
-        return join(
-                frame(
-                        buffer,
-                        new ClientHelloEncoder()
-                                .wrapAndApplyHeader(buffer, 0, header)
-                                .wireVersion(MessageHeaderEncoder.SCHEMA_VERSION)
-                                .frameLengthMax(1 << 20)
-                                .clientName("fuzz")
-                                .putCredentials(key, 0, 0)
-                                .limit()),
-                frame(
-                        buffer,
-                        new PutRequestEncoder()
-                                .wrapAndApplyHeader(buffer, 0, header)
-                                .putKey(key, 0, 1)
-                                .putValue(key, 0, 1)
-                                .limit()),
-                frame(
-                        buffer,
-                        new SetCredentialsEncoder()
-                                .wrapAndApplyHeader(buffer, 0, header)
-                                .putCredentials(key, 0, 1)
-                                .limit()),
-                frame(
-                        buffer,
-                        new RangeRequestEncoder()
-                                .wrapAndApplyHeader(buffer, 0, header)
-                                .putKey(key, 0, 1)
-                                .putRangeEnd(key, 0, 0)
-                                .limit()),
-                frame(
-                        buffer,
-                        new AuthenticateRequestEncoder()
-                                .wrapAndApplyHeader(buffer, 0, header)
-                                .name("nobody")
-                                .password("x")
-                                .limit()));
+        var hello = new ClientHelloEncoder().wrapAndApplyHeader(buffer, 0, header);
+        hello.wireVersion(MessageHeaderEncoder.SCHEMA_VERSION).frameLengthMax(1 << 20);
+        seed.writeBytes(
+                frame(buffer, hello.clientName("fuzz").putCredentials(key, 0, 0).limit()));
+        var put = new PutRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        seed.writeBytes(frame(buffer, put.putKey(key, 0, 1).putValue(key, 0, 1).limit()));
+        var credentials = new SetCredentialsEncoder().wrapAndApplyHeader(buffer, 0, header);
+        seed.writeBytes(frame(buffer, credentials.putCredentials(key, 0, 1).limit()));
+        var range = new RangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        seed.writeBytes(
+                frame(buffer, range.putKey(key, 0, 1).putRangeEnd(key, 0, 0).limit()));
+        var login = new AuthenticateRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        seed.writeBytes(frame(buffer, login.name("nobody").password("x").limit()));
+        return seed.toByteArray();
     }
 
     private static byte[] frame(ExpandableArrayBuffer buffer, int length) {
@@ -190,7 +166,7 @@ public final class PortFuzzTarget extends Handler implements FuzzTarget {
 
     @Override
     public void accept(byte[] input) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), secured.node.port())) {
+        try (Socket socket = secured.node.connect()) {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.setTcpNoDelay(true);
             socket.setSoLinger(true, 0);
@@ -232,10 +208,10 @@ public final class PortFuzzTarget extends Handler implements FuzzTarget {
         log.removeHandler(this);
         try (secured) {
             // A new login, because a token expires sooner than a long run ends.
-            long revision = KVGrpc.newBlockingStub(secured.node.channel())
-                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(
-                            V3Calls.header("token", secured.login(Role.ROOT.user()))))
-                    .put((PutRequest) V3Calls.request("Put", "key:'first'"))
+            long revision = secured.node
+                    .kv()
+                    .withInterceptors(attach("token", secured.login(Role.ROOT.user())))
+                    .put(put("first", ""))
                     .getHeader()
                     .getRevision();
             assertEquals(2, revision, "an anonymous client has written");

@@ -4,64 +4,42 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.transport.socket.FrameDescriptor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose clients, HTTP and metrics have ports of their own. */
 @TestInstance(Lifecycle.PER_CLASS)
 class PortsTest {
 
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private TestNode node;
-
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(
-                directory,
-                "--listen-client-http-urls",
-                "http://127.0.0.1:0",
-                "--listen-metrics-urls",
-                "http://127.0.0.1:0",
-                "--max-concurrent-streams",
-                "7",
-                "--grpc-keepalive-interval",
-                "1m",
-                "--metrics",
-                "extensive");
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary(
+            "--listen-client-http-urls",
+            "http://127.0.0.1:0",
+            "--listen-metrics-urls",
+            "http://127.0.0.1:0",
+            "--max-concurrent-streams",
+            "7",
+            "--grpc-keepalive-interval",
+            "1m",
+            "--metrics",
+            "extensive");
 
     @Test
     void shouldServeGrpcButNoHttpToClients() throws Exception {
-        PutRequest put =
-                PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-        assertTrue(KVGrpc.newBlockingStub(node.channel()).put(put).getHeader().getRevision() > 1);
+        assertTrue(node.put("k", "") > 1);
         String calls = "grpc_server_handling_seconds_count{grpc_method=\"Put\"";
         assertTrue(get(node.metricsPort(), "/metrics").body().contains(calls));
         assertThrows(IOException.class, () -> get(node.port(), "/version"));
@@ -72,11 +50,7 @@ class PortsTest {
         int port = node.httpPort();
         assertEquals(200, get(port, "/version").statusCode());
         assertEquals(200, get(port, "/metrics").statusCode());
-        HttpRequest range = HttpRequest.newBuilder(uri(port, "/v3/kv/range"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"aw==\"}"))
-                .build();
-        assertEquals(
-                200, client.send(range, HttpResponse.BodyHandlers.ofString()).statusCode());
+        assertEquals(200, postRange(port));
         assertNoGrpc(port);
         assertDisconnected(port, FrameDescriptor.preface().byteArray());
     }
@@ -91,11 +65,7 @@ class PortsTest {
         assertEquals("ok\n", get(port, "/livez/serializable_read").body());
         assertEquals(404, get(port, "/version").statusCode());
         assertEquals(404, get(port, "/v3/kv/range").statusCode());
-        HttpRequest range = HttpRequest.newBuilder(uri(port, "/v3/kv/range"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"aw==\"}"))
-                .build();
-        assertEquals(
-                404, client.send(range, HttpResponse.BodyHandlers.ofString()).statusCode());
+        assertEquals(404, postRange(port));
         assertNoGrpc(port);
         assertDisconnected(port, FrameDescriptor.preface().byteArray());
     }
@@ -125,10 +95,11 @@ class PortsTest {
     }
 
     private HttpResponse<String> get(int port, String path) throws IOException, InterruptedException {
-        return client.send(HttpRequest.newBuilder(uri(port, path)).build(), HttpResponse.BodyHandlers.ofString());
+        return node.send(TestNode.request(port, "GET", path, ""));
     }
 
-    private static URI uri(int port, String path) {
-        return URI.create("http://127.0.0.1:" + port + path);
+    private int postRange(int port) throws IOException, InterruptedException {
+        return node.send(TestNode.request(port, "POST", "/v3/kv/range", "{\"key\":\"aw==\"}"))
+                .statusCode();
     }
 }

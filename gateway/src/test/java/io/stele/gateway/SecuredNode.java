@@ -7,9 +7,6 @@ import io.grpc.Status;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthenticateRequest;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -41,8 +38,6 @@ final class SecuredNode implements AutoCloseable {
     final V3Calls calls;
 
     private final AuthGrpc.AuthBlockingStub auth;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Map<Role, String> tokens = new EnumMap<>(Role.class);
 
     SecuredNode(Path directory, String... flags) {
@@ -102,12 +97,7 @@ final class SecuredNode implements AutoCloseable {
     /** Consecutive requests to a port share one connection. */
     HttpResponse<String> http(int port, String method, String path, String authorization)
             throws IOException, InterruptedException {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .header("Authorization", authorization)
-                        .method(method, HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return node.send(TestNode.request(port, method, path, "").header("Authorization", authorization));
     }
 
     @Override

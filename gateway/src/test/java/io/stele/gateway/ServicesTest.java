@@ -1,24 +1,23 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.assertRefused;
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.stele.gateway.etcdserverpb.AuthEnableRequest;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthStatusRequest;
 import io.stele.gateway.etcdserverpb.AuthenticateRequest;
-import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.DefragmentRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseLeasesRequest;
-import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveRequest;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.Member;
@@ -32,39 +31,26 @@ import io.stele.gateway.etcdserverpb.RangeStreamResponse;
 import io.stele.gateway.health.HealthCheckRequest;
 import io.stele.gateway.health.HealthCheckResponse;
 import io.stele.gateway.health.HealthGrpc;
-import java.nio.file.Path;
 import java.util.Iterator;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(Lifecycle.PER_CLASS)
 class ServicesTest {
-    private TestNode node;
-    private ManagedChannel channel;
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-        channel = node.channel();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    private final ManagedChannel channel = node.channel();
 
     @Test
     void shouldGrantAndRevokeLeases() {
-        LeaseGrpc.LeaseBlockingStub lease = LeaseGrpc.newBlockingStub(channel);
-        long id = lease.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(100).build())
-                .getID();
+        LeaseGrpc.LeaseBlockingStub lease = node.leases();
+        long id = node.grant(100).getID();
         assertTrue(id > 0);
-        var unused = KVGrpc.newBlockingStub(channel)
+        var unused = node.kv()
                 .put(PutRequest.newBuilder()
                         .setKey(bytes("leased"))
                         .setLease(id)
@@ -78,18 +64,9 @@ class ServicesTest {
                 lease.leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                         .getLeases(0)
                         .getID());
-        refused(
-                "NOT_FOUND: etcdserver: requested lease not found",
-                () -> lease.leaseRevoke(
-                        LeaseRevokeRequest.newBuilder().setID(404).build()));
-        refused(
-                "FAILED_PRECONDITION: etcdserver: lease already exists",
-                () -> lease.leaseGrant(
-                        LeaseGrantRequest.newBuilder().setID(id).setTTL(100).build()));
-        assertTrue(lease.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build())
-                        .getHeader()
-                        .getRevision()
-                > 1);
+        assertRefused("NOT_FOUND: etcdserver: requested lease not found", () -> node.revoke(404));
+        assertRefused("FAILED_PRECONDITION: etcdserver: lease already exists", () -> node.grant(id, 100));
+        assertTrue(node.revoke(id).getHeader().getRevision() > 1);
         assertEquals(
                 -1,
                 lease.leaseTimeToLive(
@@ -99,7 +76,7 @@ class ServicesTest {
 
     @Test
     void shouldListItsMembersWithoutARevision() {
-        MemberListResponse list = ClusterGrpc.newBlockingStub(channel)
+        MemberListResponse list = node.cluster()
                 .memberList(MemberListRequest.newBuilder().setLinearizable(true).build());
         assertEquals(0, list.getHeader().getRevision());
         Member member = list.getMembers(0);
@@ -110,10 +87,10 @@ class ServicesTest {
 
     @Test
     void shouldAnswerMaintenanceWithoutAHeader() {
-        MaintenanceGrpc.MaintenanceBlockingStub maintenance = MaintenanceGrpc.newBlockingStub(channel);
+        MaintenanceGrpc.MaintenanceBlockingStub maintenance = node.maintenance();
         assertFalse(
                 maintenance.defragment(DefragmentRequest.getDefaultInstance()).hasHeader());
-        refused(
+        assertRefused(
                 "FAILED_PRECONDITION: etcdserver: bad leader transferee",
                 () -> maintenance.moveLeader(
                         MoveLeaderRequest.newBuilder().setTargetID(404).build()));
@@ -125,10 +102,10 @@ class ServicesTest {
         var status = auth.authStatus(AuthStatusRequest.getDefaultInstance());
         assertFalse(status.getEnabled());
         assertEquals(1, status.getAuthRevision());
-        refused(
+        assertRefused(
                 "FAILED_PRECONDITION: etcdserver: root user does not exist",
                 () -> auth.authEnable(AuthEnableRequest.getDefaultInstance()));
-        refused(
+        assertRefused(
                 "FAILED_PRECONDITION: etcdserver: authentication is not enabled",
                 () -> auth.authenticate(AuthenticateRequest.getDefaultInstance()));
     }
@@ -144,18 +121,12 @@ class ServicesTest {
 
     @Test
     void shouldStreamARangeInPartsThatAddUpToIt() {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+        KVGrpc.KVBlockingStub kv = node.kv();
         ByteString value = ByteString.copyFrom(new byte[50_000]);
         for (int i = 0; i < 40; i++) {
-            var unused = kv.put(PutRequest.newBuilder()
-                    .setKey(bytes("stream/" + (char) ('A' + i)))
-                    .setValue(value)
-                    .build());
+            var unused = kv.put(put("stream/" + (char) ('A' + i), value));
         }
-        RangeRequest request = RangeRequest.newBuilder()
-                .setKey(bytes("stream/"))
-                .setRangeEnd(bytes("stream0"))
-                .build();
+        RangeRequest request = range("stream/", "stream0").build();
         RangeResponse whole = kv.range(request);
         RangeResponse.Builder merged = RangeResponse.newBuilder();
         Iterator<RangeStreamResponse> parts = kv.rangeStream(request);
@@ -168,7 +139,7 @@ class ServicesTest {
         }
         assertEquals(whole, merged.build());
         assertTrue(count > 2, count + " parts");
-        refused(
+        assertRefused(
                 "UNIMPLEMENTED: RangeStream does not support custom sort orders",
                 () -> kv.rangeStream(request.toBuilder()
                                 .setSortOrder(RangeRequest.SortOrder.DESCEND)
@@ -178,28 +149,20 @@ class ServicesTest {
                         .setSortTarget(RangeRequest.SortTarget.MOD)
                         .build())
                 .hasNext());
-        refused(
+        assertRefused(
                 "INVALID_ARGUMENT: etcdserver: invalid sort option",
                 () -> kv.rangeStream(request.toBuilder().setSortOrderValue(9).build())
                         .hasNext());
-        refused(
+        assertRefused(
                 "INVALID_ARGUMENT: etcdserver: key is not provided",
                 () -> kv.rangeStream(request.toBuilder()
                                 .clearKey()
                                 .setMinModRevision(1)
                                 .build())
                         .hasNext());
-        refused(
+        assertRefused(
                 "UNIMPLEMENTED: RangeStream does not support revision filters",
                 () -> kv.rangeStream(request.toBuilder().setMinModRevision(1).build())
                         .hasNext());
-    }
-
-    private static void refused(String text, Supplier<Object> call) {
-        assertEquals(text, assertThrows(StatusRuntimeException.class, call::get).getMessage());
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

@@ -1,16 +1,17 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.get;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.netty.util.internal.PlatformDependent;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import java.io.IOException;
@@ -18,18 +19,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A client requests much and reads nothing. Memory stays bounded, and other clients are served. */
 @TestInstance(Lifecycle.PER_CLASS)
@@ -54,41 +53,28 @@ class UnreadResponsesTest {
     /** After this many rounds without growth, each with another client's call, memory has reached its peak. */
     private static final int QUIET_ROUNDS = 50;
 
-    private TestNode node;
-    private KVGrpc.KVBlockingStub kv;
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
+
+    private final KVGrpc.KVBlockingStub kv = node.kv();
 
     @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-        kv = KVGrpc.newBlockingStub(node.channel());
-        ByteString value = ByteString.copyFrom(new byte[1_000_000]);
+    void fill() {
         for (int i = 0; i < PAIRS; i++) {
-            kv.put(PutRequest.newBuilder().setKey(key("a" + i)).setValue(value).build());
+            kv.put(put("a" + i, new byte[1_000_000]));
         }
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @Test
     void shouldBoundTheMemoryOfUnreadShortLists() {
-        long kept = requestWithoutReading(
-                25,
-                RangeRequest.newBuilder()
-                        .setKey(key("a"))
-                        .setRangeEnd(key("b"))
-                        .setLimit(PAIRS)
-                        .build());
+        long kept = requestWithoutReading(25, range("a", "b").setLimit(PAIRS).build());
         assertTrue(kept < MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
         assertTrue(kept > MEMORY_MAX / 8, () -> "the answers have not come: " + kept);
     }
 
     @Test
     void shouldBoundTheMemoryOfUnreadValues() {
-        long kept = requestWithoutReading(
-                VALUES, RangeRequest.newBuilder().setKey(key("a0")).build());
+        long kept = requestWithoutReading(VALUES, get("a0"));
         assertTrue(kept < VALUES_MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
     }
 
@@ -124,7 +110,7 @@ class UnreadResponsesTest {
         String last = "GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
         othersAreServed();
         long before = PlatformDependent.usedDirectMemory();
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+        try (Socket socket = node.connect()) {
             socket.getOutputStream().write((page.repeat(PAGES) + last).getBytes(StandardCharsets.US_ASCII));
             long kept = peakMemory(before);
             String answers = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
@@ -181,15 +167,9 @@ class UnreadResponsesTest {
     }
 
     private void othersAreServed() {
-        var unused = kv.put(PutRequest.newBuilder().setKey(key("k")).build());
-        RangeRequest get = RangeRequest.newBuilder().setKey(key("k")).build();
-        assertEquals(1, kv.range(get).getCount());
+        node.assertServes();
         // This list is short, which the server cannot know in advance. It must not wait for the others' long ones.
-        RangeRequest list = get.toBuilder().setRangeEnd(key("l")).build();
+        RangeRequest list = range("k", "l").build();
         assertEquals(1, kv.withDeadlineAfter(30, TimeUnit.SECONDS).range(list).getCount());
-    }
-
-    private static ByteString key(String text) {
-        return ByteString.copyFromUtf8(text);
     }
 }

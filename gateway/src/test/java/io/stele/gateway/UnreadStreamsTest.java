@@ -1,5 +1,8 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,13 +12,9 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.netty.util.internal.PlatformDependent;
-import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveRequest;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveResponse;
-import io.stele.gateway.etcdserverpb.PutRequest;
-import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
@@ -29,22 +28,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Streams with slow readers: their unread responses take little memory, and none is lost. */
 @TestInstance(Lifecycle.PER_CLASS)
@@ -68,34 +61,19 @@ class UnreadStreamsTest {
     /** After this many rounds without progress, the server has stopped reading. */
     private static final int QUIET_ROUNDS = 20;
 
-    private TestNode node;
-
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
     @Test
     void shouldWriteAnEventForManyWatchesAsTheyAreRead() {
         Reader<WatchRequest, WatchResponse> stream = new Reader<>(WatchGrpc.getWatchMethod());
         for (int i = 0; i < WATCHES; i++) {
-            stream.call.sendMessage(WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k")))
-                    .build());
+            stream.call.sendMessage(Rpc.create(watch("k")));
             assertTrue(stream.next().getCreated());
         }
         long before = PlatformDependent.usedDirectMemory();
         long most = 0;
-        var unused = KVGrpc.newBlockingStub(node.channel())
-                .put(PutRequest.newBuilder()
-                        .setKey(bytes("k"))
-                        .setValue(value(1))
-                        .build());
+        var unused = node.kv().put(put("k", value(1)));
         boolean[] told = new boolean[WATCHES];
         for (int i = 0; i < WATCHES; i++) {
             WatchResponse response = stream.next();
@@ -113,9 +91,7 @@ class UnreadStreamsTest {
 
     @Test
     void shouldLoseNoProclamationOfASlowObserver() {
-        long lease = LeaseGrpc.newBlockingStub(node.channel())
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
-                .getID();
+        long lease = node.grant(600).getID();
         ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(node.channel());
         LeaderKey leader = election.campaign(CampaignRequest.newBuilder()
                         .setName(bytes("post"))
@@ -151,9 +127,7 @@ class UnreadStreamsTest {
         for (int i = 1; i <= REQUESTS; i++) {
             renewals.call.sendMessage(
                     LeaseKeepAliveRequest.newBuilder().setID(i).build());
-            watches.call.sendMessage(WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("nobody's")))
-                    .build());
+            watches.call.sendMessage(Rpc.create(watch("nobody's")));
         }
         renewals.call.halfClose();
         long renewalsTaken = taken("LeaseKeepAlive");
@@ -216,13 +190,9 @@ class UnreadStreamsTest {
         return ByteString.copyFrom(bytes);
     }
 
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
     /** A call whose responses the test reads one by one. */
     private final class Reader<Q, R> extends ClientCall.Listener<R> {
-        private final BlockingQueue<R> answers = new LinkedBlockingQueue<>();
+        private final Responses<R> answers = new Responses<>();
         private final ClientCall<Q, R> call;
 
         Reader(MethodDescriptor<Q, R> method) {
@@ -232,20 +202,12 @@ class UnreadStreamsTest {
 
         R next() {
             call.request(1);
-            try {
-                R answer = answers.poll(30, TimeUnit.SECONDS);
-                if (answer == null) {
-                    throw new AssertionError("nothing came");
-                }
-                return answer;
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
+            return answers.next();
         }
 
         @Override
         public void onMessage(R answer) {
-            answers.add(answer);
+            answers.onNext(answer);
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.attach;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
 import io.stele.gateway.SecuredNode.Role;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
@@ -57,7 +57,7 @@ class UserLimitsServiceTest {
             assertEquals(Status.OK, calls.grpc(writer, "Range", "key:'k/a'"));
 
             var stream = WatchGrpc.newBlockingV2Stub(secured.node.channel())
-                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(V3Calls.header("token", writer)))
+                    .withInterceptors(attach("token", writer))
                     .watch();
             List<String> reasons = new ArrayList<>();
             for (String request : List.of(

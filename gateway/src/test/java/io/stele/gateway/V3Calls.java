@@ -45,11 +45,11 @@ final class V3Calls {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ManagedChannel channel;
-    private final int port;
+    private final TestNode node;
 
     V3Calls(TestNode node) {
         channel = node.channel();
-        port = node.port();
+        this.node = node;
     }
 
     @SuppressWarnings("unchecked") // all are protobuf messages
@@ -161,7 +161,7 @@ final class V3Calls {
     }
 
     private URI uri(String scheme, String path) {
-        return URI.create(scheme + "://127.0.0.1:" + port + "/v3/" + path);
+        return URI.create(scheme + "://127.0.0.1:" + node.port() + "/v3/" + path);
     }
 
     private static Status ofJson(String text) {

@@ -1,19 +1,19 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.compaction;
+import static io.stele.gateway.Rpc.delete;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.putOp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -27,8 +27,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -49,40 +49,25 @@ class VersionTwoTest {
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private TestNode node;
+
+    @AutoClose
+    private final TestNode node = TestNode.temporary("--enable-v2");
+
     private int directoryCount;
     private String directory;
 
-    @BeforeAll
-    void start(@TempDir Path path) {
-        node = new TestNode(path, "--enable-v2");
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
-    private String begin() {
+    @BeforeEach
+    void chooseDirectory() {
         directory = "/d" + directoryCount++;
-        return directory;
     }
 
     @Test
     void shouldSetGetAndDelete() throws Exception {
-        begin();
-        expect("PUT /t/a value=1", 201, "{'action':'set','node':{'key':'/t/a','value':'1','mi':N,'ci':N}}");
-        expect(
-                "PUT /t/a value=2",
-                200,
-                "{'action':'set','node':{'key':'/t/a','value':'2','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'1','mi':N,'ci':N}}");
-        expect("GET /t/a", 200, "{'action':'get','node':{'key':'/t/a','value':'2','mi':N,'ci':N}}");
-        expect(
-                "DELETE /t/a",
-                200,
-                "{'action':'delete','node':{'key':'/t/a','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'2','mi':N,'ci':N}}");
+
+        expect("PUT /t/a value=1", 201, event("set", file("/t/a", "1")));
+        expect("PUT /t/a value=2", 200, event("set", file("/t/a", "2"), file("/t/a", "1")));
+        expect("GET /t/a", 200, event("get", file("/t/a", "2")));
+        expect("DELETE /t/a", 200, event("delete", node("/t/a", ""), file("/t/a", "2")));
         expect("GET /t/a", 404, error(100, "Key not found", "/t/a"));
         expect("DELETE /t/a", 404, error(100, "Key not found", "/t/a"));
         expect("GET /t/x/y", 404, error(100, "Key not found", "/t/x"));
@@ -92,15 +77,10 @@ class VersionTwoTest {
     @Test
     void shouldFailOnlyRequestsThatReadAnInvalidValue() throws Exception {
         var kv = KVGrpc.newFutureStub(node.channel());
-        var odd = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("\0v2\0n\0odd"))
-                .setValue(ByteString.copyFromUtf8("x"));
-        kv.put(odd.build()).get();
+        node.put("\0v2\0n\0odd", "x");
         List<Future<?>> others = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            others.add(kv.put(PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("k" + i))
-                    .build()));
+            others.add(kv.put(put("k" + i, "")));
             if (i == 100) {
                 assertEquals(500, send("GET /odd").statusCode());
             }
@@ -112,7 +92,7 @@ class VersionTwoTest {
 
     @Test
     void shouldReportRevisionsAsIndexes() throws Exception {
-        begin();
+
         HttpResponse<String> set = send("PUT /t/a value=1");
         long index = Long.parseLong(set.headers().firstValue("X-Etcd-Index").orElseThrow());
         assertTrue(set.body().contains("\"modifiedIndex\":" + index + ",\"createdIndex\":" + index), set.body());
@@ -127,40 +107,28 @@ class VersionTwoTest {
 
     @Test
     void shouldCompareAndSwap() throws Exception {
-        begin();
-        expect("PUT /t/a?prevExist=false value=1", 201, event("create", "/t/a", "1"));
+
+        expect("PUT /t/a?prevExist=false value=1", 201, event("create", file("/t/a", "1")));
         expect("PUT /t/a?prevExist=false value=1", 412, error(105, "Key already exists", "/t/a"));
         expect("PUT /t/a?prevValue=2 value=3", 412, error(101, "Compare failed", "[2 != 1]"));
         assertTrue(send("PUT /t/a?prevValue=2&prevIndex=1 value=3").body().matches(".*\\[2 != 1] \\[1 != \\d+].*\n"));
         assertTrue(send("PUT /t/a?prevIndex=1 value=3").body().matches(".*\"\\[1 != \\d+]\".*\n"));
-        expect(
-                "PUT /t/a?prevValue=1 value=2",
-                200,
-                "{'action':'compareAndSwap','node':{'key':'/t/a','value':'2','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'1','mi':N,'ci':N}}");
-        expect(
-                "PUT /t/a?prevExist=true value=3",
-                200,
-                "{'action':'update','node':{'key':'/t/a','value':'3','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'2','mi':N,'ci':N}}");
+        expect("PUT /t/a?prevValue=1 value=2", 200, event("compareAndSwap", file("/t/a", "2"), file("/t/a", "1")));
+        expect("PUT /t/a?prevExist=true value=3", 200, event("update", file("/t/a", "3"), file("/t/a", "2")));
         expect("PUT /t/b?prevExist=true value=3", 404, error(100, "Key not found", "/t/b"));
         expect("PUT /t/b?prevValue=1 value=3", 404, error(100, "Key not found", "/t/b"));
         expect("DELETE /t/a?prevValue=1", 412, error(101, "Compare failed", "[1 != 3]"));
-        expect(
-                "DELETE /t/a?prevValue=3",
-                200,
-                "{'action':'compareAndDelete','node':{'key':'/t/a','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'3','mi':N,'ci':N}}");
+        expect("DELETE /t/a?prevValue=3", 200, event("compareAndDelete", node("/t/a", ""), file("/t/a", "3")));
         expect("PUT /t/c?noValueOnSuccess=true value=9", 201, "{'action':'set'}");
     }
 
     @Test
     void shouldManageDirectories() throws Exception {
-        begin();
-        expect("PUT /t/d dir=true", 201, "{'action':'set','node':{'key':'/t/d','dir':true,'mi':N,'ci':N}}");
+
+        expect("PUT /t/d dir=true", 201, event("set", dir("/t/d")));
         expect("PUT /t/d dir=true", 403, error(102, "Not a file", "/t/d"));
         expect("PUT /t/d value=1", 403, error(102, "Not a file", "/t/d"));
-        expect("PUT /t/d/e/f value=1", 201, event("set", "/t/d/e/f", "1"));
+        expect("PUT /t/d/e/f value=1", 201, event("set", file("/t/d/e/f", "1")));
         expect("PUT /t/d/e/f/g value=1", 400, error(104, "Not a directory", "/t/d/e/f"));
         expect("GET /t/d/e/f/g/h", 400, error(104, "Not a directory", "/t/d/e/f"));
         expect("POST /t/d/e/f value=1", 400, error(104, "Not a directory", "/t/d/e/f"));
@@ -168,58 +136,36 @@ class VersionTwoTest {
         expect("DELETE /t/d?dir=true", 403, error(108, "Directory not empty", "/t/d"));
         expect("DELETE /t/d?prevIndex=1&dir=true", 403, error(102, "Not a file", "/t/d"));
         expect("PUT /t/d?prevValue=1 value=1", 403, error(102, "Not a file", "/t/d"));
-        expect(
-                "GET /t/d",
-                200,
-                "{'action':'get','node':{'key':'/t/d','dir':true,'nodes':["
-                        + "{'key':'/t/d/e','dir':true,'mi':N,'ci':N}],'mi':N,'ci':N}}");
+        expect("GET /t/d", 200, event("get", dir("/t/d", dir("/t/d/e"))));
         send("PUT /t/d/e-x value=2");
         expect(
                 "GET /t/d?recursive=true&sorted=true",
                 200,
-                "{'action':'get','node':{'key':'/t/d','dir':true,'nodes':["
-                        + "{'key':'/t/d/e','dir':true,'nodes':[{'key':'/t/d/e/f','value':'1','mi':N,'ci':N}],"
-                        + "'mi':N,'ci':N},{'key':'/t/d/e-x','value':'2','mi':N,'ci':N}],'mi':N,'ci':N}}");
-        expect(
-                "DELETE /t/d?recursive=true",
-                200,
-                "{'action':'delete','node':{'key':'/t/d','dir':true,'mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/d','dir':true,'mi':N,'ci':N}}");
+                event("get", dir("/t/d", dir("/t/d/e", file("/t/d/e/f", "1")), file("/t/d/e-x", "2"))));
+        expect("DELETE /t/d?recursive=true", 200, event("delete", dir("/t/d"), dir("/t/d")));
         expect("GET /t/d/e/f", 404, error(100, "Key not found", "/t/d"));
         expect("PUT / value=1", 400, error(107, "Root is read only", "/"));
         expect("DELETE /?recursive=true", 400, error(107, "Root is read only", "/"));
         send("PUT /t/f value=1");
-        expect(
-                "PUT /t/f dir=true",
-                200,
-                "{'action':'set','node':{'key':'/t/f','dir':true,'mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/f','value':'1','mi':N,'ci':N}}");
+        expect("PUT /t/f dir=true", 200, event("set", dir("/t/f"), file("/t/f", "1")));
     }
 
     @Test
     void shouldListManyNodesPageByPage() throws Exception {
-        begin();
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
+
+        KVGrpc.KVBlockingStub kv = node.kv();
         send("PUT /t/a/deep value=1");
         for (int i = 0; i < 2500; i++) {
-            byte[] key = ("\0v2\0n\0" + directory.substring(1) + "\0a\0" + String.format("%05d", i))
-                    .getBytes(StandardCharsets.UTF_8);
+            String key = "\0v2\0n\0" + directory.substring(1) + "\0a\0" + String.format("%05d", i);
             byte[] value = new byte[200]; // so that a page spans several frames
             Arrays.fill(value, (byte) 'v');
             Arrays.fill(value, 0, 19, (byte) 0);
             value[0] = 1;
             value[1] = 2;
-            kv.put(PutRequest.newBuilder()
-                    .setKey(ByteString.copyFrom(key))
-                    .setValue(ByteString.copyFrom(value))
-                    .build());
+            kv.put(put(key, value));
         }
         send("PUT /t/z value=1");
-        expect(
-                "GET /t",
-                200,
-                "{'action':'get','node':{'key':'/t','dir':true,'nodes':[{'key':'/t/a','dir':true,'mi':N,'ci':N},"
-                        + "{'key':'/t/z','value':'1','mi':N,'ci':N}],'mi':N,'ci':N}}");
+        expect("GET /t", 200, event("get", dir("/t", dir("/t/a"), file("/t/z", "1"))));
         String listed = send("GET /t?recursive=true").body();
         assertEquals(2504, listed.split("\"key\":", -1).length - 1);
         assertTrue(listed.contains("/a/02499\",\"value\":\"" + "v".repeat(181) + "\""));
@@ -227,7 +173,7 @@ class VersionTwoTest {
 
     @Test
     void shouldStreamALongListing() throws Exception {
-        begin();
+
         String value = "v".repeat(1_000_000);
         for (int i = 1; i <= 24; i++) {
             assertEquals(201, send("PUT /t/" + i + " value=" + value).statusCode());
@@ -241,7 +187,7 @@ class VersionTwoTest {
 
     @Test
     void shouldCompareWithALongValueInTheUrl() throws Exception {
-        begin();
+
         String value = "v".repeat(100_000);
         assertEquals(201, send("PUT /t/k value=" + value).statusCode());
         assertEquals(200, send("PUT /t/k?prevValue=" + value + " value=1").statusCode());
@@ -249,24 +195,20 @@ class VersionTwoTest {
 
     @Test
     void shouldHideNamesThatStartWithAnUnderscore() throws Exception {
-        begin();
+
         send("PUT /t/_secret/x value=1");
         send("PUT /t/seen value=1");
-        expect(
-                "GET /t?recursive=true",
-                200,
-                "{'action':'get','node':{'key':'/t','dir':true,'nodes':["
-                        + "{'key':'/t/seen','value':'1','mi':N,'ci':N}],'mi':N,'ci':N}}");
-        expect("GET /t/_secret/x", 200, event("get", "/t/_secret/x", "1"));
+        expect("GET /t?recursive=true", 200, event("get", dir("/t", file("/t/seen", "1"))));
+        expect("GET /t/_secret/x", 200, event("get", file("/t/_secret/x", "1")));
         CompletableFuture<HttpResponse<String>> wait = wait("/t?wait=true&recursive=true");
         send("PUT /t/_secret/y value=1");
         send("PUT /t/open value=2");
-        assertBody(event("set", "/t/open", "2"), wait);
+        assertBody(event("set", file("/t/open", "2")), wait);
     }
 
     @Test
     void shouldCreateInOrderKeys() throws Exception {
-        begin();
+
         List<CompletableFuture<HttpResponse<String>>> posts = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             posts.add(client.sendAsync(request("POST /t/q value=" + i), HttpResponse.BodyHandlers.ofString()));
@@ -290,103 +232,80 @@ class VersionTwoTest {
 
     @Test
     void shouldExpireNodesWithATtl() throws Exception {
-        begin();
-        expect(
-                "PUT /t/a value=1&ttl=100",
-                201,
-                "{'action':'set','node':{'key':'/t/a','value':'1','expiration':'T','ttl':100,'mi':N,'ci':N}}");
-        expect(
-                "PUT /t/a?prevExist=true value=2&ttl=",
-                200,
-                "{'action':'update','node':{'key':'/t/a','value':'2','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'1','expiration':'T','ttl':100,'mi':N,'ci':N}}");
+
+        expect("PUT /t/a value=1&ttl=100", 201, event("set", file("/t/a", "1", 100)));
+        expect("PUT /t/a?prevExist=true value=2&ttl=", 200, event("update", file("/t/a", "2"), file("/t/a", "1", 100)));
         CompletableFuture<HttpResponse<String>> wait = wait("/t/b?wait=true&waitIndex=" + index());
         send("PUT /t/b value=1&ttl=1");
         assertEquals(201, send("PUT /t/dir dir=true&ttl=1").statusCode());
         long made = index();
         send("PUT /t/dir/in value=1");
-        assertBody(
-                "{'action':'set','node':{'key':'/t/b','value':'1','expiration':'T','mi':N,'ci':N}}",
-                wait.thenApply(response -> response));
+        assertBody("{'action':'set','node':{'key':'/t/b','value':'1','expiration':'T','mi':N,'ci':N}}", wait);
         assertBody(
                 "{'action':'expire','node':{'key':'/t/dir','dir':true,'mi':N,'ci':N},"
                         + "'prevNode':{'key':'/t/dir','dir':true,'expiration':'T','mi':N,'ci':N}}",
                 wait("/t/dir?wait=true&waitIndex=" + (made + 1)));
         expect("GET /t/dir/in", 404, error(100, "Key not found", "/t/dir"));
-        expect("PUT /t/dir/other value=2", 201, event("set", "/t/dir/other", "2"));
-        expect(
-                "GET /t/dir?recursive=true",
-                200,
-                "{'action':'get','node':{'key':'/t/dir','dir':true,'nodes':["
-                        + "{'key':'/t/dir/other','value':'2','mi':N,'ci':N}],'mi':N,'ci':N}}");
+        expect("PUT /t/dir/other value=2", 201, event("set", file("/t/dir/other", "2")));
+        expect("GET /t/dir?recursive=true", 200, event("get", dir("/t/dir", file("/t/dir/other", "2"))));
     }
 
     @Test
     void shouldRefreshWithoutNotifyingWatchers() throws Exception {
-        begin();
+
         send("PUT /t/a value=1&ttl=100");
         CompletableFuture<HttpResponse<String>> wait = wait("/t/a?wait=true");
         expect(
                 "PUT /t/a?prevExist=true refresh=true&ttl=200",
                 200,
-                "{'action':'update','node':{'key':'/t/a','value':'1','expiration':'T','ttl':200,'mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'1','expiration':'T','ttl':100,'mi':N,'ci':N}}");
+                event("update", file("/t/a", "1", 200), file("/t/a", "1", 100)));
         expect("PUT /t/b refresh=true&ttl=200", 404, error(100, "Key not found", "/t/b"));
         send("PUT /t/a value=2");
-        assertBody(
-                "{'action':'set','node':{'key':'/t/a','value':'2','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'1','expiration':'T','ttl':200,'mi':N,'ci':N}}",
-                wait);
+        assertBody(event("set", file("/t/a", "2"), file("/t/a", "1", 200)), wait);
     }
 
     @Test
     void shouldNotifyWatchers() throws Exception {
-        begin();
+
         CompletableFuture<HttpResponse<String>> file = wait("/t/w/x?wait=true");
         CompletableFuture<HttpResponse<String>> tree = wait("/t/w?wait=true&recursive=true");
         long index = index() + 1;
         send("PUT /t/w/x value=1");
-        assertBody(event("set", "/t/w/x", "1"), file);
-        assertBody(event("set", "/t/w/x", "1"), tree);
+        assertBody(event("set", file("/t/w/x", "1")), file);
+        assertBody(event("set", file("/t/w/x", "1")), tree);
         send("PUT /t/w/x value=2");
-        String gone = "{'action':'delete','node':{'key':'/t/w','dir':true,'mi':N,'ci':N},"
-                + "'prevNode':{'key':'/t/w','dir':true,'mi':N,'ci':N}}";
+        String gone = event("delete", dir("/t/w"), dir("/t/w"));
         file = wait("/t/w/x?wait=true");
         tree = wait("/t?wait=true&recursive=true");
         send("DELETE /t/w?recursive=true");
         assertBody(gone, file);
         assertBody(gone, tree);
-        assertBody(event("set", "/t/w/x", "1"), wait("/t/w/x?wait=true&waitIndex=" + index));
+        assertBody(event("set", file("/t/w/x", "1")), wait("/t/w/x?wait=true&waitIndex=" + index));
         assertBody(gone, wait("/t/w?wait=true&waitIndex=" + (index + 1)));
         send("PUT /t/y value=1");
         send("DELETE /t/y?prevValue=1");
         assertBody(
-                "{'action':'compareAndDelete','node':{'key':'/t/y','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/y','value':'1','mi':N,'ci':N}}",
+                event("compareAndDelete", node("/t/y", ""), file("/t/y", "1")),
                 wait("/t/y?wait=true&waitIndex=" + index()));
     }
 
     /** The event after the reported one may be for an invalid value. */
     @Test
     void shouldSendALongPollOnlyOneEvent() throws Exception {
-        begin();
+
         send("PUT /t/a value=1");
         HttpResponse<String> deleted = send("DELETE /t/a");
         String index = deleted.headers().firstValue("X-Etcd-Index").orElseThrow();
         send("PUT /t/a value=2");
-        ByteString key = ByteString.copyFromUtf8("\0v2\0n\0" + directory.substring(1) + "\0a");
-        TxnRequest.Builder removal = TxnRequest.newBuilder();
-        removal.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(key);
-        removal.addSuccessBuilder()
-                .getRequestPutBuilder()
-                .setKey(ByteString.copyFromUtf8("\0v2\0a"))
-                .setValue(ByteString.copyFromUtf8("x"));
-        KVGrpc.newBlockingStub(node.channel()).txn(removal.build());
+        var removal =
+                RequestOp.newBuilder().setRequestDeleteRange(delete("\0v2\0n\0" + directory.substring(1) + "\0a", ""));
+        node.kv()
+                .txn(TxnRequest.newBuilder()
+                        .addSuccess(removal)
+                        .addSuccess(putOp(put("\0v2\0a", "x")))
+                        .build());
         String before = stats();
-        assertBody(
-                "{'action':'delete','node':{'key':'/t/a','mi':N,'ci':N},"
-                        + "'prevNode':{'key':'/t/a','value':'1','mi':N,'ci':N}}",
-                wait("/t/a?wait=true&waitIndex=" + index));
+        assertBody(event("delete", node("/t/a", ""), file("/t/a", "1")), wait("/t/a?wait=true&waitIndex=" + index));
         index(); // ordered after the second change
         assertEquals(watchers(before), watchers(stats()));
     }
@@ -397,12 +316,11 @@ class VersionTwoTest {
 
     @Test
     void shouldReportACompactedIndex() throws Exception {
-        begin();
+
         send("PUT /t/a value=1");
         long index = index();
         send("PUT /t/a value=2");
-        KVGrpc.newBlockingStub(node.channel())
-                .compact(CompactionRequest.newBuilder().setRevision(index + 1).build());
+        node.kv().compact(compaction(index + 1).build());
         HttpResponse<String> response = wait("/t/a?wait=true&waitIndex=1").get();
         assertEquals(400, response.statusCode());
         String text = "The event in requested index is outdated and cleared";
@@ -412,8 +330,8 @@ class VersionTwoTest {
 
     @Test
     void shouldEndTheWatchOfADisconnectedClient() throws Exception {
-        begin();
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+
+        try (Socket socket = node.connect()) {
             socket.getOutputStream()
                     .write("GET /v2/keys/left?wait=true HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             BufferedReader in =
@@ -430,7 +348,7 @@ class VersionTwoTest {
 
     @Test
     void shouldRefuseInvalidParameters() throws Exception {
-        begin();
+
         expect(
                 "PUT /t/a?prevIndex=x value=1",
                 400,
@@ -467,36 +385,29 @@ class VersionTwoTest {
                 "PUT /t/" + "x/".repeat(60) + "y value=1",
                 400,
                 zeroError(210, "Invalid POST form", "more than 60 names in /t/" + "x/".repeat(60) + "y"));
-        assertEquals(404, get("/v2/nothing").statusCode());
+        assertEquals(404, node.get("/v2/nothing").statusCode());
     }
 
     @Test
     void shouldListTheMembers() throws Exception {
-        String members = get("/v2/members").body();
+        String members = node.get("/v2/members").body();
         assertTrue(
                 members.matches("\\{\"members\":\\[\\{\"id\":\"[0-9a-f]+\",\"name\":\"default\","
                         + "\"peerURLs\":\\[\"http://[^\"]+\"],\"clientURLs\":\\[\"http://[^\"]+\"]}]}\n"),
                 members);
-        assertTrue(get("/v2/stats/self").body().contains("\"state\":\"StateLeader\""));
-        assertTrue(get("/v2/stats/leader").body().endsWith("\"followers\":{}}"));
-        assertTrue(get("/v2/machines").body().startsWith("http://"));
+        assertTrue(node.get("/v2/stats/self").body().contains("\"state\":\"StateLeader\""));
+        assertTrue(node.get("/v2/stats/leader").body().endsWith("\"followers\":{}}"));
+        assertTrue(node.get("/v2/machines").body().startsWith("http://"));
         assertEquals(
                 405,
-                client.send(
-                                HttpRequest.newBuilder(uri("/v2/members"))
-                                        .method("PUT", HttpRequest.BodyPublishers.noBody())
-                                        .build(),
-                                HttpResponse.BodyHandlers.ofString())
+                node.send(TestNode.request(node.port(), "PUT", "/v2/members", ""))
                         .statusCode());
     }
 
     @Test
     void shouldBeDisabledByDefault(@TempDir Path path) throws Exception {
         try (TestNode without = new TestNode(path)) {
-            URI uri = URI.create("http://127.0.0.1:" + without.port() + "/v2/keys");
-            HttpResponse<String> response =
-                    client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
-            assertEquals(404, response.statusCode());
+            assertEquals(404, without.get("/v2/keys").statusCode());
         }
     }
 
@@ -529,9 +440,28 @@ class VersionTwoTest {
                 .trim();
     }
 
-    private static String event(String action, String key, String value) {
-        return "{'action':'" + action + "','node':{'key':'" + key + "','value':'" + value
-                + "','modifiedIndex':N,'createdIndex':N}}";
+    private static String event(String action, String node) {
+        return "{'action':'" + action + "','node':" + node + "}";
+    }
+
+    private static String event(String action, String node, String previous) {
+        return event(action, node + ",'prevNode':" + previous);
+    }
+
+    private static String file(String key, String value) {
+        return node(key, ",'value':'" + value + "'");
+    }
+
+    private static String file(String key, String value, int ttl) {
+        return node(key, ",'value':'" + value + "','expiration':'T','ttl':" + ttl);
+    }
+
+    private static String dir(String key, String... children) {
+        return node(key, ",'dir':true" + (children.length == 0 ? "" : ",'nodes':[" + String.join(",", children) + "]"));
+    }
+
+    private static String node(String key, String fields) {
+        return "{'key':'" + key + "'" + fields + ",'mi':N,'ci':N}";
     }
 
     private static String error(int code, String text, String cause) {
@@ -564,7 +494,7 @@ class VersionTwoTest {
     }
 
     private String stats() throws Exception {
-        return get("/v2/stats/store").body();
+        return node.get("/v2/stats/store").body();
     }
 
     private HttpResponse<String> send(String line) throws IOException, InterruptedException {
@@ -573,18 +503,9 @@ class VersionTwoTest {
 
     private HttpRequest request(String line) {
         String[] parts = line.split(" ", 3);
-        String path = directory == null ? parts[1] : parts[1].replaceFirst("^/t(?=[/?]|$)", directory);
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri("/v2/keys" + path));
-        return request.header("Content-Type", "application/x-www-form-urlencoded")
-                .method(parts[0], HttpRequest.BodyPublishers.ofString(parts.length > 2 ? parts[2] : ""))
+        String path = parts[1].replaceFirst("^/t(?=[/?]|$)", directory);
+        return TestNode.request(node.port(), parts[0], "/v2/keys" + path, parts.length > 2 ? parts[2] : "")
+                .header("Content-Type", "application/x-www-form-urlencoded")
                 .build();
-    }
-
-    private HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return client.send(HttpRequest.newBuilder(uri(path)).build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private URI uri(String path) {
-        return URI.create("http://127.0.0.1:" + node.port() + path);
     }
 }

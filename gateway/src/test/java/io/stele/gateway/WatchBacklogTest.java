@@ -1,15 +1,14 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.watch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.WatchCancelRequest;
-import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class WatchBacklogTest {
-    private static final ByteString KEY = ByteString.copyFromUtf8("busy");
 
     @Test
     @Timeout(120)
@@ -28,18 +26,13 @@ class WatchBacklogTest {
             ClientCall<WatchRequest, WatchResponse> watch =
                     node.channel(65_535).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
             watch.start(new ClientCall.Listener<>() {}, new Metadata());
-            watch.sendMessage(WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))
-                    .build());
+            watch.sendMessage(Rpc.create(watch("busy")));
             while (!node.metrics().contains("\netcd_debugging_mvcc_watcher_total 1\n")) {
                 Thread.sleep(10);
             }
-            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
+            KVGrpc.KVBlockingStub kv = node.kv();
             for (int i = 0; i < 20; i++) {
-                var unused = kv.put(PutRequest.newBuilder()
-                        .setKey(KEY)
-                        .setValue(ByteString.copyFrom(new byte[20_000]))
-                        .build());
+                var unused = kv.put(put("busy", new byte[20_000]));
             }
             watch.sendMessage(WatchRequest.newBuilder()
                     .setCancelRequest(WatchCancelRequest.getDefaultInstance())

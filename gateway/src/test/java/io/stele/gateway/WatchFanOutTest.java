@@ -1,27 +1,27 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.delete;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.putOp;
+import static io.stele.gateway.Rpc.watch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
-import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
-import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
-import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.mvccpb.Event;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,26 +40,19 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchFanOutTest {
     private static final int KEYS = 3000;
     private static final int WATCHES_PER_STREAM = 3;
-    private static final ByteString PREFIX = ByteString.copyFromUtf8("k/");
-    private static final ByteString END = ByteString.copyFromUtf8("k0");
 
     @Test
     void shouldDeliverLongValuesAndALongDeletion(@TempDir Path directory) throws Exception {
         try (TestNode node = new TestNode(directory, "--max-txn-ops", Integer.toString(KEYS))) {
-            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
+            KVGrpc.KVBlockingStub kv = node.kv();
             TxnRequest.Builder fill = TxnRequest.newBuilder();
             for (int i = 0; i < KEYS; i++) {
-                ByteString key = ByteString.copyFromUtf8("k/" + i);
-                fill.addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(key)));
+                fill.addSuccess(putOp(put("k/" + i, "k/" + i)));
             }
-            WatchRequest watch = WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder()
-                            .setKey(PREFIX)
-                            .setRangeEnd(END)
-                            .setPrevKv(true)
-                            .setStartRevision(kv.txn(fill.build()).getHeader().getRevision() + 1))
-                    .build();
+            WatchRequest watch = Rpc.create(watch("k/")
+                    .setRangeEnd(bytes("k0"))
+                    .setPrevKv(true)
+                    .setStartRevision(kv.txn(fill.build()).getHeader().getRevision() + 1));
             List<BlockingQueue<WatchResponse>> readers = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 readers.add(open(node, watch, Integer.MAX_VALUE));
@@ -67,17 +60,9 @@ class WatchFanOutTest {
             }
             byte[] value = new byte[500_000];
             new Random(1).nextBytes(value);
-            PutRequest put = PutRequest.newBuilder()
-                    .setKey(PREFIX)
-                    .setValue(ByteString.copyFrom(value))
-                    .build();
+            PutRequest put = put("k/", value);
             var unused = List.of(
-                    kv.put(put),
-                    kv.put(put),
-                    kv.deleteRange(DeleteRangeRequest.newBuilder()
-                            .setKey(PREFIX)
-                            .setRangeEnd(END)
-                            .build()));
+                    kv.put(put), kv.put(put), kv.deleteRange(delete("k/", "k0").build()));
 
             List<Event> expected = readJson(node, watch);
             assertEquals(put.getValue(), expected.get(1).getKv().getValue());
@@ -117,7 +102,7 @@ class WatchFanOutTest {
 
     /** Parses each HTTP chunk on its own, as some clients do. */
     private static List<Event> readJson(TestNode node, WatchRequest watch) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+        try (Socket socket = node.connect()) {
             String body = JsonFormat.printer().print(watch);
             String head = "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n";
             socket.getOutputStream().write((head + body).getBytes(UTF_8));

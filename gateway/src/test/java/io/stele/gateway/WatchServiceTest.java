@@ -1,35 +1,30 @@
 package io.stele.gateway;
 
+import static io.stele.gateway.Rpc.bytes;
+import static io.stele.gateway.Rpc.compaction;
+import static io.stele.gateway.Rpc.delete;
+import static io.stele.gateway.Rpc.put;
+import static io.stele.gateway.Rpc.putOp;
+import static io.stele.gateway.Rpc.watch;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.StreamObserver;
-import io.stele.gateway.etcdserverpb.CompactionRequest;
-import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.PutRequest;
-import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
-import io.stele.gateway.etcdserverpb.WatchCancelRequest;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
-import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchProgressRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.mvccpb.Event;
 import java.nio.file.Path;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -37,31 +32,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(Lifecycle.PER_CLASS)
 class WatchServiceTest {
-    private TestNode node;
-    private KVGrpc.KVBlockingStub kv;
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        node = new TestNode(directory);
-        kv = KVGrpc.newBlockingStub(node.channel());
-    }
+    @AutoClose
+    private final TestNode node = TestNode.temporary();
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
+    private final KVGrpc.KVBlockingStub kv = node.kv();
 
     @Test
     void shouldReportPutsAndDeletionsWithPreviousValues() {
-        Stream stream = new Stream();
-        WatchResponse created = stream.create(watch("seen/").setPrevKv(true));
+        WatchStream stream = new WatchStream(node.channel());
+        WatchResponse created = stream.create(watchPrefix("seen/").setPrevKv(true));
         assertTrue(created.getCreated());
         assertEquals(0, created.getWatchId());
         assertTrue(created.getHeader().getRevision() > 0);
-        long revision = put("seen/a", "1");
-        put("seen/a", "2");
-        var unused = kv.deleteRange(
-                DeleteRangeRequest.newBuilder().setKey(bytes("seen/a")).build());
+        long revision = node.put("seen/a", "1");
+        node.put("seen/a", "2");
+        var unused = kv.deleteRange(delete("seen/a", "").build());
         Event first = stream.nextEvent();
         assertEquals(Event.EventType.PUT, first.getType());
         assertEquals(revision, first.getKv().getModRevision());
@@ -77,8 +63,8 @@ class WatchServiceTest {
 
     @Test
     void shouldKeepTheEventsOfATransactionTogether() {
-        Stream stream = new Stream();
-        stream.create(watch("together/"));
+        WatchStream stream = new WatchStream(node.channel());
+        stream.create(watchPrefix("together/"));
         putMuch("together/");
         WatchResponse response = stream.next();
         assertEquals(20, response.getEventsCount());
@@ -89,9 +75,9 @@ class WatchServiceTest {
     /** etcd's client joins one watch's fragments, and drops events if another response comes between them. */
     @Test
     void shouldSendTheFragmentsOfAWatchConsecutively() {
-        Stream stream = new Stream();
+        WatchStream stream = new WatchStream(node.channel());
         for (int watchId = 0; watchId < 4; watchId++) {
-            stream.create(watch("fragments/").setWatchId(watchId).setFragment(watchId < 3));
+            stream.create(watchPrefix("fragments/").setWatchId(watchId).setFragment(watchId < 3));
         }
         putMuch("fragments/");
         int fragments = 0;
@@ -120,16 +106,13 @@ class WatchServiceTest {
         for (int i = 0; i < revisions; i++) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             for (int j = 0; j < puts; j++) {
-                txn.addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder()
-                                .setKey(bytes("pieces/" + j))
-                                .setValue(ByteString.copyFrom(new byte[1024]))));
+                txn.addSuccess(putOp(put("pieces/" + j, new byte[1024])));
             }
             long revision = kv.txn(txn.build()).getHeader().getRevision();
             first = i == 0 ? revision : first;
         }
-        Stream stream = new Stream();
-        stream.create(watch("pieces/").setStartRevision(first));
+        WatchStream stream = new WatchStream(node.channel());
+        stream.create(watchPrefix("pieces/").setStartRevision(first));
         int events = 0;
         while (events < revisions * puts) {
             WatchResponse response = stream.next();
@@ -143,31 +126,28 @@ class WatchServiceTest {
     private void putMuch(String prefix) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = 0; i < 20; i++) {
-            txn.addSuccess(RequestOp.newBuilder()
-                    .setRequestPut(PutRequest.newBuilder()
-                            .setKey(bytes(prefix + i))
-                            .setValue(ByteString.copyFrom(new byte[70_000]))));
+            txn.addSuccess(putOp(put(prefix + i, new byte[70_000])));
         }
         var unused = kv.txn(txn.build());
     }
 
     @Test
     void shouldReadHistory() {
-        long revision = put("history/a", "1");
-        put("history/a", "2");
-        Stream stream = new Stream();
-        stream.create(watch("history/").setStartRevision(revision));
+        long revision = node.put("history/a", "1");
+        node.put("history/a", "2");
+        WatchStream stream = new WatchStream(node.channel());
+        stream.create(watchPrefix("history/").setStartRevision(revision));
         assertEquals("1", stream.nextEvent().getKv().getValue().toStringUtf8());
         assertEquals("2", stream.nextEvent().getKv().getValue().toStringUtf8());
     }
 
     @Test
     void shouldReportACompactedRevision() {
-        long gone = put("gone/a", "1");
-        long kept = put("gone/a", "2");
-        var unused = kv.compact(CompactionRequest.newBuilder().setRevision(kept).build());
-        Stream stream = new Stream();
-        assertTrue(stream.create(watch("gone/").setStartRevision(gone)).getCreated());
+        long gone = node.put("gone/a", "1");
+        long kept = node.put("gone/a", "2");
+        var unused = kv.compact(compaction(kept).build());
+        WatchStream stream = new WatchStream(node.channel());
+        assertTrue(stream.create(watchPrefix("gone/").setStartRevision(gone)).getCreated());
         WatchResponse canceled = stream.next();
         assertTrue(canceled.getCanceled());
         assertTrue(canceled.getCompactRevision() >= kept);
@@ -176,22 +156,21 @@ class WatchServiceTest {
 
     @Test
     void shouldRefuseInOneResponse() {
-        Stream stream = new Stream();
-        WatchResponse response =
-                stream.create(WatchCreateRequest.newBuilder().setKey(bytes("b")).setRangeEnd(bytes("a")));
+        WatchStream stream = new WatchStream(node.channel());
+        WatchResponse response = stream.create(watch("b").setRangeEnd(bytes("a")));
         assertTrue(response.getCreated() && response.getCanceled());
         assertEquals(-1, response.getWatchId());
         assertEquals("mvcc: watcher range is empty", response.getCancelReason());
-        stream.create(watch("twice/").setWatchId(7));
-        WatchResponse duplicate = stream.create(watch("twice/").setWatchId(7));
+        stream.create(watchPrefix("twice/").setWatchId(7));
+        WatchResponse duplicate = stream.create(watchPrefix("twice/").setWatchId(7));
         assertTrue(duplicate.getCreated() && duplicate.getCanceled());
         assertEquals("mvcc: duplicate watch ID provided on the WatchStream", duplicate.getCancelReason());
     }
 
     @Test
     void shouldCancelAndReportProgress() {
-        Stream stream = new Stream();
-        stream.create(watch("cancel/"));
+        WatchStream stream = new WatchStream(node.channel());
+        stream.create(watchPrefix("cancel/"));
         stream.requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build());
@@ -208,13 +187,11 @@ class WatchServiceTest {
 
     @Test
     void shouldCancelAWatchWhoseCreationIsPending() {
-        Stream stream = new Stream();
+        WatchStream stream = new WatchStream(node.channel());
         stream.requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build()); // no such watch, so no response
-        stream.requests.onNext(WatchRequest.newBuilder()
-                .setCreateRequest(watch("soon/").setWatchId(5))
-                .build());
+        stream.request(watchPrefix("soon/").setWatchId(5));
         stream.cancel(5);
         assertTrue(stream.next().getCreated());
         WatchResponse canceled = stream.next();
@@ -226,99 +203,26 @@ class WatchServiceTest {
     @Test
     void shouldEndWatchesAsUnavailableWhenTheServerStops(@TempDir Path directory) throws Exception {
         ManagedChannel channel;
-        Stream stream;
+        WatchStream stream;
         try (TestNode stops = new TestNode(directory)) {
             channel = NettyChannelBuilder.forAddress("127.0.0.1", stops.port())
                     .usePlaintext()
                     .build(); // not the node's own channel, which closes before the server
-            stream = new Stream(channel);
-            stream.create(watch("stop/"));
+            stream = new WatchStream(channel);
+            stream.create(watchPrefix("stop/"));
         }
         try {
-            assertEquals(Status.Code.UNAVAILABLE, stream.failure.get(30, TimeUnit.SECONDS));
+            assertEquals(
+                    Status.Code.UNAVAILABLE,
+                    Status.fromThrowable(assertThrows(StatusRuntimeException.class, stream::next))
+                            .getCode());
         } finally {
             channel.shutdownNow();
         }
     }
 
-    private WatchCreateRequest.Builder watch(String prefix) {
+    private WatchCreateRequest.Builder watchPrefix(String prefix) {
         String end = prefix.substring(0, prefix.length() - 1) + (char) (prefix.charAt(prefix.length() - 1) + 1);
-        return WatchCreateRequest.newBuilder().setKey(bytes(prefix)).setRangeEnd(bytes(end));
-    }
-
-    private long put(String key, String value) {
-        return kv.put(PutRequest.newBuilder()
-                        .setKey(bytes(key))
-                        .setValue(bytes(value))
-                        .build())
-                .getHeader()
-                .getRevision();
-    }
-
-    private static ByteString bytes(String text) {
-        return ByteString.copyFromUtf8(text);
-    }
-
-    /** A watch stream and its responses. */
-    private final class Stream implements StreamObserver<WatchResponse> {
-        private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
-        private final CompletableFuture<Status.Code> failure = new CompletableFuture<>();
-        private final StreamObserver<WatchRequest> requests;
-        private WatchResponse current = WatchResponse.getDefaultInstance();
-        private int position;
-
-        Stream() {
-            this(node.channel());
-        }
-
-        Stream(ManagedChannel channel) {
-            requests = WatchGrpc.newStub(channel).watch(this);
-        }
-
-        WatchResponse create(WatchCreateRequest.Builder request) {
-            requests.onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
-            return next();
-        }
-
-        void cancel(long watchId) {
-            requests.onNext(WatchRequest.newBuilder()
-                    .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watchId))
-                    .build());
-        }
-
-        WatchResponse next() {
-            try {
-                WatchResponse response = responses.poll(30, TimeUnit.SECONDS);
-                if (response == null) {
-                    throw new AssertionError("nothing came");
-                }
-                return response;
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
-
-        Event nextEvent() {
-            if (position == current.getEventsCount()) {
-                current = next();
-                position = 0;
-            }
-            return current.getEvents(position++);
-        }
-
-        @Override
-        public void onNext(WatchResponse response) {
-            responses.add(response);
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            failure.complete(Status.fromThrowable(cause).getCode());
-        }
-
-        @Override
-        public void onCompleted() {
-            // the test then fails on the missing response
-        }
+        return watch(prefix).setRangeEnd(bytes(end));
     }
 }

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The gRPC protocol, frame by frame. The test decides when a call is answered. */
@@ -45,15 +45,13 @@ class GrpcServerTest {
     private final List<PutRequest> requests = new ArrayList<>();
     private final List<ResponseSink<PutRequest>> answers = new ArrayList<>();
     private final MethodTable methods = methods();
+
+    @AutoClose
     private final EmbeddedClient client = new EmbeddedClient(methods, WINDOW);
+
     private boolean takesMore = true;
     private int cancelCount;
     private boolean isValueInPlace;
-
-    @AfterEach
-    void close() {
-        client.close();
-    }
 
     @Test
     void shouldReassembleMessagesWhereverFramesCutThem() {

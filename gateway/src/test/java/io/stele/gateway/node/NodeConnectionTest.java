@@ -6,35 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.service.PlayedMember;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers share a connection to the node, and some of their handlers throw. The test plays the node. */
 @Timeout(60)
-class NodeConnectionTest implements ClientHandler {
+class NodeConnectionTest extends PlayedMember {
     private static final ReplyHandler NO_REPLY = new ReplyHandler() {
         @Override
         public void onReply(MessageSequence reply) {
@@ -55,11 +46,6 @@ class NodeConnectionTest implements ClientHandler {
         }
     };
 
-    private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
-            .requestBytesMax(16 << 20)
-            .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
-    private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final EventLoop thread = threads.next();
     private final NodeConnection connection = new NodeConnection(link, thread, new WaitingBudget(64 << 20));
     private final List<String> results = new CopyOnWriteArrayList<>();
     /** The connection ID and correlation ID of each request. */
@@ -67,10 +53,8 @@ class NodeConnectionTest implements ClientHandler {
 
     private final List<byte[]> frames = new ArrayList<>();
 
-    @AfterEach
-    void close() {
-        threads.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
-        link.close();
+    NodeConnectionTest() {
+        super(new ClientLinkContext().requestBytesMax(16 << 20), 1);
     }
 
     private void call(String name, boolean fails) throws InterruptedException {
@@ -186,20 +170,10 @@ class NodeConnectionTest implements ClientHandler {
     // ---- the node
 
     @Override
-    public void onConnected(long connectionId) {
-        // only requests matter
-    }
-
-    @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
         byte[] frame = new byte[length];
         buffer.getBytes(offset, frame);
         frames.add(frame);
         requests.add(new long[] {connectionId, ReplySplitter.correlationId(buffer, offset)});
-    }
-
-    @Override
-    public void onDisconnected(long connectionId) {
-        // only requests matter
     }
 }

@@ -5,51 +5,39 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
-import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.UnreadBudget;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
-import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceSettings;
-import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCanceledReplyEncoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
 import io.stele.transport.codec.WatchCreatedReplyEncoder;
 import io.stele.transport.codec.WatchEventEncoder;
 import io.stele.transport.codec.WatchEventsEncoder;
-import io.stele.transport.frontend.FrontEndContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A member sends revisions in fragments to streams that need them whole. The test plays the member. */
 @Timeout(120)
-class LongRevisionsTest implements ClientHandler {
+class LongRevisionsTest extends PlayedMember {
     /** With this many threads, each gets 2 MB of the 128 MB budget. */
     private static final int THREADS = 64;
 
@@ -63,14 +51,6 @@ class LongRevisionsTest implements ClientHandler {
 
     private static final int QUEUE_BYTES_MAX = 256 * 1024;
 
-    private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
-            .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .connectionQueueBytesMax(QUEUE_BYTES_MAX));
-    private final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
-    private final NodeCalls calls = new NodeCalls(
-            new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}),
-            thread,
-            THREADS);
     /** The connection of each watch, indexed by its ID. */
     private final List<Long> connections = new ArrayList<>();
 
@@ -78,10 +58,8 @@ class LongRevisionsTest implements ClientHandler {
     private final AtomicLong receivedBytes = new AtomicLong();
     private boolean isCanceled;
 
-    @AfterEach
-    void close() {
-        thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
-        link.close();
+    LongRevisionsTest() {
+        super(new ClientLinkContext().connectionQueueBytesMax(QUEUE_BYTES_MAX), THREADS);
     }
 
     @Test
@@ -187,11 +165,6 @@ class LongRevisionsTest implements ClientHandler {
     }
 
     @Override
-    public void onConnected(long connectionId) {
-        // only requests matter
-    }
-
-    @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -216,11 +189,6 @@ class LongRevisionsTest implements ClientHandler {
                 link.flush();
             }
         }
-    }
-
-    @Override
-    public void onDisconnected(long connectionId) {
-        // only requests matter
     }
 
     /** Reads one message at a time. */

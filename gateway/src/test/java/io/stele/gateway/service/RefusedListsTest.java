@@ -4,54 +4,35 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.stele.gateway.etcdserverpb.RangeRequest;
-import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
-import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceSettings;
-import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.KeyValueEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.RangeReplyEncoder;
-import io.stele.transport.frontend.FrontEndContext;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Lists that exceed the memory or connection limits. The test plays the member. */
 @Timeout(120)
-class RefusedListsTest implements ClientHandler {
+class RefusedListsTest extends PlayedMember {
     private static final int LISTS_MAX = 10;
     private static final int VALUE_LENGTH = 900_000;
 
-    private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
-            .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .connectionsMax(LISTS_MAX));
-    private final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
-    private final NodeCalls calls = new NodeCalls(
-            new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}), thread, 1);
     private final CompletableFuture<Status> failure = new CompletableFuture<>();
     private final ExpandableArrayBuffer part = new ExpandableArrayBuffer(VALUE_LENGTH + 256);
     private long asker;
     private int partLength;
 
-    @AfterEach
-    void close() {
-        thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
-        link.close();
+    RefusedListsTest() {
+        super(new ClientLinkContext().connectionsMax(LISTS_MAX), 1);
     }
 
     @Test
@@ -94,11 +75,6 @@ class RefusedListsTest implements ClientHandler {
 
     // ---- the member
 
-    @Override
-    public void onConnected(long connectionId) {
-        // only requests matter
-    }
-
     /** Replies with one long pair, flagged as partial. */
     @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
@@ -113,11 +89,6 @@ class RefusedListsTest implements ClientHandler {
         pair.putKey(new byte[] {'a'}, 0, 1).putValue(new byte[VALUE_LENGTH], 0, VALUE_LENGTH);
         asker = connectionId;
         partLength = pair.limit();
-    }
-
-    @Override
-    public void onDisconnected(long connectionId) {
-        // only requests matter
     }
 
     /** Records only the failure. */

@@ -4,52 +4,32 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
-import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceSettings;
-import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCanceledReplyEncoder;
 import io.stele.transport.codec.WatchCreatedReplyEncoder;
-import io.stele.transport.frontend.FrontEndContext;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Watches that a member refuses or ends. The test plays the member. */
 @Timeout(60)
-class RefusedWatchesTest implements ClientHandler {
+class RefusedWatchesTest extends PlayedMember {
     private static final int STREAMS_MAX = 9;
 
-    private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
-            .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .connectionsMax(STREAMS_MAX + 1));
-    private final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
-    private final NodeCalls calls = new NodeCalls(
-            new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}), thread, 1);
     private final CompletableFuture<Status> failure = new CompletableFuture<>();
 
-    @AfterEach
-    void close() {
-        thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
-        link.close();
+    RefusedWatchesTest() {
+        super(new ClientLinkContext().connectionsMax(STREAMS_MAX + 1), 1);
     }
 
     /** Clients give up a cancelled watch, but retry on another member if the stream is UNAVAILABLE. */
@@ -90,11 +70,6 @@ class RefusedWatchesTest implements ClientHandler {
 
     // ---- the member
 
-    @Override
-    public void onConnected(long connectionId) {
-        // only requests matter
-    }
-
     /** Every request is a watch, which is created and then ended at once. */
     @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
@@ -112,11 +87,6 @@ class RefusedWatchesTest implements ClientHandler {
         canceled.flags().clear().partial(true);
         canceled.reason(ApiError.UNHEALTHY.text());
         link.send(connectionId, reply, 0, canceled.limit());
-    }
-
-    @Override
-    public void onDisconnected(long connectionId) {
-        // only requests matter
     }
 
     /** Records only the final status. */

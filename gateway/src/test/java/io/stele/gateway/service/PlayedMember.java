@@ -1,0 +1,47 @@
+package io.stele.gateway.service;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.stele.gateway.node.NodeCalls;
+import io.stele.transport.client.ClientHandler;
+import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.NettyClientLink;
+import io.stele.transport.frontend.FrontEndContext;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+
+/** A link and one gateway thread on it. A test plays the member by answering requests. */
+public abstract class PlayedMember implements ClientHandler {
+    protected final NettyClientLink link;
+    protected final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
+    final NodeCalls calls;
+
+    /** {@code threadCount}: how many threads the gateway's budgets are divided among. */
+    protected PlayedMember(ClientLinkContext context, int threadCount) {
+        link = new NettyClientLink(context.address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+        calls = new NodeCalls(
+                new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}),
+                thread,
+                threadCount);
+    }
+
+    @AfterEach
+    protected void close() {
+        thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+        link.close();
+    }
+
+    @Override
+    public void onConnected(long connectionId) {
+        // only requests matter
+    }
+
+    @Override
+    public void onDisconnected(long connectionId) {
+        // only requests matter
+    }
+}
