@@ -38,7 +38,7 @@ import org.agrona.ExpandableArrayBuffer;
  * the connection when the client does, log no internal error, change no key and go on serving.
  */
 @SuppressWarnings("StringConcatToTextBlock") // HTTP needs its line ends spelt out
-public final class PortFuzzTarget extends Handler implements FuzzTarget {
+public final class PortFuzzTarget implements FuzzTarget {
     private static final int TIMEOUT_MS = 30_000;
     private static final String LOGIN = "{\"name\":\"nobody\",\"password\":\"x\"}";
 
@@ -62,10 +62,26 @@ public final class PortFuzzTarget extends Handler implements FuzzTarget {
     private final Logger log = Logger.getLogger("io.stele.gateway");
     private final List<LogRecord> faults = new CopyOnWriteArrayList<>();
 
+    /** Not this target itself: the logging framework closes its handlers at exit, beside the fuzzer's tear-down. */
+    private final Handler faultRecorder = new Handler() {
+        @Override
+        public void publish(LogRecord entry) {
+            if (entry.getLevel().intValue() >= Level.SEVERE.intValue()) {
+                faults.add(entry);
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
+    };
+
     public PortFuzzTarget(Protocol protocol, Path directory) {
         this.protocol = protocol;
         secured = new SecuredNode(directory);
-        log.addHandler(this);
+        log.addHandler(faultRecorder);
     }
 
     @Override
@@ -194,18 +210,8 @@ public final class PortFuzzTarget extends Handler implements FuzzTarget {
     }
 
     @Override
-    public void publish(LogRecord entry) {
-        if (entry.getLevel().intValue() >= Level.SEVERE.intValue()) {
-            faults.add(entry);
-        }
-    }
-
-    @Override
-    public void flush() {}
-
-    @Override
     public void close() {
-        log.removeHandler(this);
+        log.removeHandler(faultRecorder);
         try (secured) {
             // A new login, because a token expires sooner than a long run ends.
             long revision = secured.node

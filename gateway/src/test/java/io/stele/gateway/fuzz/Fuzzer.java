@@ -18,6 +18,7 @@ public final class Fuzzer {
     private static final int LONG_SEED_LENGTH = 20_000;
 
     private static FuzzTarget target;
+    private static Path closedMarker;
 
     private Fuzzer() {}
 
@@ -34,6 +35,7 @@ public final class Fuzzer {
     public static void fuzzerInitialize(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[1]);
         target = open(arguments[0], directory);
+        closedMarker = directory.resolve("closed");
         List<byte[]> seeds = target.seeds();
         for (int i = 0; i < seeds.size(); i++) {
             Files.write(directory.resolve("corpus").resolve("seed-" + i), seeds.get(i));
@@ -54,11 +56,15 @@ public final class Fuzzer {
         target.accept(input);
     }
 
-    /** Jazzer calls this twice. */
-    public static synchronized void fuzzerTearDown() throws IOException {
-        if (target != null) {
+    /** Runs the final assertions, and tells the script that they hold. */
+    @SuppressWarnings("CatchAndPrintStackTrace") // the script's log is standard error
+    public static void fuzzerTearDown() {
+        try {
             target.close();
-            target = null;
+            Files.createFile(closedMarker);
+        } catch (IOException | RuntimeException | AssertionError e) {
+            e.printStackTrace();
+            Runtime.getRuntime().halt(1); // Jazzer would call System.exit in this shutdown hook, which never returns
         }
     }
 }
