@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
 import io.stele.transport.PasswordHash;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
@@ -14,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
  * hash.
  */
 public final class AuthClient {
-    private static final byte[] NOTHING = {};
 
     private final SteleClient client;
 
@@ -33,12 +31,7 @@ public final class AuthClient {
     }
 
     Call<String> login(String user, String password) {
-        Call<String> call = new Call<>(client, client.writer().authenticate(user, password), false) {
-            @Override
-            String decode(ReplyReader reader, MessageSequence reply) {
-                return reader.token(reply);
-            }
-        };
+        Call<String> call = Call.of(client, client.writer().authenticate(user, password), false, ReplyReader::token);
         call.isLogin = true;
 
         return call;
@@ -58,11 +51,7 @@ public final class AuthClient {
     }
 
     public CompletableFuture<AuthResult> addUserWithoutPassword(String name) {
-        return change(client.writer()
-                .authChange(
-                        new Change(AuthChange.USER_ADD, name, "", "", true, PermissionType.NULL_VAL),
-                        NOTHING,
-                        NOTHING));
+        return change(client.writer().authChange(AuthChange.USER_ADD, name, "", "", true));
     }
 
     public CompletableFuture<AuthResult> changePassword(String name, String password) {
@@ -114,19 +103,13 @@ public final class AuthClient {
             case READWRITE -> PermissionType.READWRITE;
         };
         return change(client.writer()
-                .authChange(
-                        new Change(AuthChange.ROLE_GRANT, role, "", "", false, type),
-                        permission.key(),
-                        permission.rangeEnd()));
+                .permissionChange(AuthChange.ROLE_GRANT, role, type, permission.key(), permission.rangeEnd()));
     }
 
     /** Revokes the permission that was granted for exactly this range. */
     public CompletableFuture<AuthResult> revokePermission(String role, byte[] key, byte[] rangeEnd) {
-        return change(client.writer()
-                .authChange(
-                        new Change(AuthChange.ROLE_REVOKE, role, "", "", false, PermissionType.NULL_VAL),
-                        key,
-                        rangeEnd));
+        return change(
+                client.writer().permissionChange(AuthChange.ROLE_REVOKE, role, PermissionType.NULL_VAL, key, rangeEnd));
     }
 
     private CompletableFuture<AuthResult> withPassword(AuthChange change, String name, String password) {
@@ -134,13 +117,11 @@ public final class AuthClient {
             return CompletableFuture.failedFuture(new IllegalArgumentException(PasswordHash.TOO_LONG));
         }
         String hash = PasswordHash.of(password, PasswordHash.COST_DEFAULT);
-        return change(client.writer()
-                .authChange(new Change(change, name, "", hash, false, PermissionType.NULL_VAL), NOTHING, NOTHING));
+        return change(client.writer().authChange(change, name, "", hash, false));
     }
 
     private CompletableFuture<AuthResult> change(AuthChange change, String name, String role) {
-        return change(client.writer()
-                .authChange(new Change(change, name, role, "", false, PermissionType.NULL_VAL), NOTHING, NOTHING));
+        return change(client.writer().authChange(change, name, role, "", false));
     }
 
     private CompletableFuture<AuthResult> change(byte[] request) {
@@ -152,20 +133,6 @@ public final class AuthClient {
     }
 
     private CompletableFuture<AuthResult> start(byte[] request, boolean isWrite) {
-        return client.start(new Call<AuthResult>(client, request, isWrite) {
-            @Override
-            AuthResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.auth(reply);
-            }
-        });
+        return client.start(Call.of(client, request, isWrite, ReplyReader::auth));
     }
-
-    /** The fields of an auth change other than the key range. */
-    record Change(
-            AuthChange change,
-            String name,
-            String role,
-            String passwordHash,
-            boolean noPassword,
-            PermissionType permission) {}
 }

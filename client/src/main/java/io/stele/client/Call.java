@@ -14,6 +14,7 @@ import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.SnapshotReplyDecoder;
 import io.stele.transport.dial.ServerIdentity;
+import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
 
 /**
@@ -77,6 +78,17 @@ abstract class Call<T> implements ReplyHandler {
         this.request = new HeapBuffer(request);
         this.isWrite = isWrite;
         future = client.newFuture();
+    }
+
+    /** A call whose reply is decoded in one step. */
+    static <T> Call<T> of(
+            SteleClient client, byte[] request, boolean isWrite, BiFunction<ReplyReader, MessageSequence, T> decoder) {
+        return new Call<>(client, request, isWrite) {
+            @Override
+            T decode(ReplyReader reader, MessageSequence reply) {
+                return decoder.apply(reader, reply);
+            }
+        };
     }
 
     final void begin(long timeoutNs) {

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -80,11 +79,6 @@ public final class ClusterClient {
     }
 
     private CompletableFuture<MemberListResult> list(byte[] request, boolean isWrite) {
-        return client.start(new Call<MemberListResult>(client, request, isWrite) {
-            @Override
-            MemberListResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.members(reply);
-            }
-        });
+        return client.start(Call.of(client, request, isWrite, ReplyReader::members));
     }
 }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -80,12 +79,11 @@ final class History {
             count = restoreCount;
         }
         // No lease has ID 0. The leader answers after a read index, and the user needs no permission on any key.
-        Call<Header> call = new Call<>(client, client.writer().leaseTimeToLive(0, false), false) {
-            @Override
-            Header decode(ReplyReader reader, MessageSequence reply) {
-                return reader.leaseTimeToLive(reply).header();
-            }
-        };
+        Call<Header> call = Call.of(
+                client,
+                client.writer().leaseTimeToLive(0, false),
+                false,
+                (reader, reply) -> reader.leaseTimeToLive(reply).header());
         call.isProbe = true;
         var unused = client.startInternal(call).whenComplete((header, failure) -> {
             report(header == null ? null : compare(header.revision(), expected, count));

@@ -2,7 +2,6 @@ package io.stele.client;
 
 import io.stele.client.internal.Background;
 import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,17 +30,18 @@ public final class IndexClient {
 
     /** Creates an index. It can be queried at once, and adds the existing keys in the background. */
     public CompletableFuture<IndexResult> create(IndexDefinition index) {
-        return start(IndexFrames.create(index.withPrefix(namespace.plus(index.prefix()))), true);
+        byte[] prefix = namespace.plus(index.prefix()).array();
+        return start(client.writer().createIndex(index.name(), prefix, index.format(), index.labelsPointer()), true);
     }
 
     /** Drops an index and ends the selector watches that use it. The keys stay. */
     public CompletableFuture<IndexResult> drop(String name) {
-        return start(IndexFrames.drop(name), true);
+        return start(client.writer().dropIndex(name), true);
     }
 
     /** Lists the indexes with their progress. */
     public CompletableFuture<IndexResult> list() {
-        return start(IndexFrames.list(), false);
+        return start(client.writer().listIndexes(), false);
     }
 
     /** Completes when the index is built, however long that takes; cancel to give up. Fails if it does not exist. */
@@ -72,12 +72,8 @@ public final class IndexClient {
     }
 
     private CompletableFuture<IndexResult> start(byte[] request, boolean isWrite) {
-        Call<IndexResult> call = new Call<>(client, request, isWrite) {
-            @Override
-            IndexResult decode(ReplyReader reader, MessageSequence reply) {
-                return IndexFrames.read(reader, reply, namespace);
-            }
-        };
+        Call<IndexResult> call =
+                Call.of(client, request, isWrite, (reader, reply) -> IndexFrames.read(reader, reply, namespace));
         call.needsIndexes = true;
         return client.start(call);
     }

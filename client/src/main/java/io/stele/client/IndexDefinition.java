@@ -27,8 +27,4 @@ public record IndexDefinition(String name, Bytes prefix, LabelFormat format, Str
     public static IndexDefinition kubernetes(String name, String prefix) {
         return new IndexDefinition(name, Bytes.of(prefix), LabelFormat.KUBERNETES, "");
     }
-
-    IndexDefinition withPrefix(Bytes value) {
-        return new IndexDefinition(name, value, format, labelsPointer);
-    }
 }

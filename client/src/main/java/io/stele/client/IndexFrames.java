@@ -1,22 +1,14 @@
 package io.stele.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.IndexCreateRequestEncoder;
-import io.stele.transport.codec.IndexDropRequestEncoder;
 import io.stele.transport.codec.IndexItemDecoder;
-import io.stele.transport.codec.IndexListRequestEncoder;
 import io.stele.transport.codec.IndexReplyDecoder;
 import io.stele.transport.codec.IndexState;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
-/** Reads and writes the messages that manage label indexes. */
+/** Reads the replies about label indexes. */
 final class IndexFrames {
     /** The first schema version with indexes and selectors. Older servers close the connection on these messages. */
     static final int SCHEMA_VERSION_MIN = 2;
@@ -28,36 +20,6 @@ final class IndexFrames {
     static String unsupported(ServerIdentity server) {
         return UNSUPPORTED + ": member " + Long.toHexString(server.memberId()) + " runs release "
                 + server.serverVersion() + "; upgrade it to 0.2.0 or newer";
-    }
-
-    static byte[] create(IndexDefinition index) {
-        HeapBuffer buffer = new HeapBuffer();
-        byte[] name = index.name().getBytes(UTF_8);
-        byte[] prefix = index.prefix().array();
-        byte[] pointer = index.labelsPointer().getBytes(UTF_8);
-        IndexCreateRequestEncoder request = new IndexCreateRequestEncoder()
-                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .format(index.format())
-                .putName(name, 0, name.length)
-                .putPrefix(prefix, 0, prefix.length)
-                .putLabelsPointer(pointer, 0, pointer.length);
-        return Arrays.copyOf(buffer.byteArray(), request.limit());
-    }
-
-    static byte[] drop(String index) {
-        HeapBuffer buffer = new HeapBuffer();
-        byte[] name = index.getBytes(UTF_8);
-        IndexDropRequestEncoder request = new IndexDropRequestEncoder()
-                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .putName(name, 0, name.length);
-        return Arrays.copyOf(buffer.byteArray(), request.limit());
-    }
-
-    static byte[] list() {
-        HeapBuffer buffer = new HeapBuffer();
-        IndexListRequestEncoder request =
-                new IndexListRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        return Arrays.copyOf(buffer.byteArray(), request.limit());
     }
 
     /** Keeps the indexes inside the namespace, and strips it from their prefixes. */

@@ -207,11 +207,6 @@ public sealed class KvClient permits NamespacedKv {
     /** Discards the history before this revision. With {@code physical}, completes only when it has been removed. */
     public CompletableFuture<CompactResult> compact(long revision, boolean physical) {
         byte[] request = client.writer().compact(revision, physical);
-        return client.start(new Call<CompactResult>(client, request, true) {
-            @Override
-            CompactResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.compact(reply);
-            }
-        });
+        return client.start(Call.of(client, request, true, ReplyReader::compact));
     }
 }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,12 +43,7 @@ final class LeaderMonitor {
     }
 
     private void poll() {
-        Call<Long> call = new Call<>(client, client.writer().memberList(false), false) {
-            @Override
-            Long decode(ReplyReader reader, MessageSequence reply) {
-                return reader.leaderId(reply);
-            }
-        };
+        Call<Long> call = Call.of(client, client.writer().memberList(false), false, ReplyReader::leaderId);
         call.isProbe = true;
         var unused = client.startInternal(call, timeoutNs).whenComplete((leaderId, failure) -> {
             // A member that rejects the credentials says nothing about its leader, and requests report that themselves.

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.MessageSequence;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -28,22 +27,12 @@ public sealed class LeaseClient permits NamespacedLease {
     /** Grants a lease with this ID and a TTL in seconds. */
     public CompletableFuture<LeaseGrantResult> grant(long leaseId, long ttl) {
         byte[] request = client.writer().leaseGrant(leaseId, ttl);
-        return client.start(new Call<LeaseGrantResult>(client, request, true) {
-            @Override
-            LeaseGrantResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.leaseGrant(reply);
-            }
-        });
+        return client.start(Call.of(client, request, true, ReplyReader::leaseGrant));
     }
 
     /** Revokes a lease and deletes its keys. */
     public CompletableFuture<LeaseRevokeResult> revoke(long leaseId) {
-        return client.start(new Call<LeaseRevokeResult>(client, client.writer().leaseRevoke(leaseId), true) {
-            @Override
-            LeaseRevokeResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.leaseRevoke(reply);
-            }
-        });
+        return client.start(Call.of(client, client.writer().leaseRevoke(leaseId), true, ReplyReader::leaseRevoke));
     }
 
     /** Renews a lease once. */
@@ -53,12 +42,7 @@ public sealed class LeaseClient permits NamespacedLease {
 
     private Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
         byte[] request = client.writer().leaseKeepAlive(leaseId);
-        Call<LeaseKeepAliveResult> call = new Call<>(client, request, false) {
-            @Override
-            LeaseKeepAliveResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.leaseKeepAlive(reply);
-            }
-        };
+        Call<LeaseKeepAliveResult> call = Call.of(client, request, false, ReplyReader::leaseKeepAlive);
         call.hasPriority = true;
         return call;
     }
@@ -112,21 +96,11 @@ public sealed class LeaseClient permits NamespacedLease {
     /** Returns a lease's remaining TTL and, optionally, its keys. */
     public CompletableFuture<LeaseTimeToLiveResult> timeToLive(long leaseId, boolean keys) {
         byte[] request = client.writer().leaseTimeToLive(leaseId, keys);
-        return client.start(new Call<LeaseTimeToLiveResult>(client, request, false) {
-            @Override
-            LeaseTimeToLiveResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.leaseTimeToLive(reply);
-            }
-        });
+        return client.start(Call.of(client, request, false, ReplyReader::leaseTimeToLive));
     }
 
     /** Lists all leases. */
     public CompletableFuture<LeaseListResult> list() {
-        return client.start(new Call<LeaseListResult>(client, client.writer().leases(), false) {
-            @Override
-            LeaseListResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.leases(reply);
-            }
-        });
+        return client.start(Call.of(client, client.writer().leases(), false, ReplyReader::leases));
     }
 }

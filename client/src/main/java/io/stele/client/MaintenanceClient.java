@@ -16,22 +16,12 @@ public final class MaintenanceClient {
 
     /** Returns the status of the connected member. */
     public CompletableFuture<StatusResult> status() {
-        return client.start(new Call<StatusResult>(client, client.writer().status(), false) {
-            @Override
-            StatusResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.status(reply);
-            }
-        });
+        return client.start(Call.of(client, client.writer().status(), false, ReplyReader::status));
     }
 
     /** Returns the release and feature levels of the connected member. */
     public CompletableFuture<VersionResult> version() {
-        return client.start(new Call<VersionResult>(client, client.writer().status(), false) {
-            @Override
-            VersionResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.version(reply);
-            }
-        });
+        return client.start(Call.of(client, client.writer().status(), false, ReplyReader::version));
     }
 
     /** Lists the active alarms of all members. */
@@ -46,12 +36,7 @@ public final class MaintenanceClient {
 
     private CompletableFuture<AlarmResult> alarm(int action, long memberId, int kind) {
         byte[] request = client.writer().alarm(action, memberId, kind);
-        return client.start(new Call<AlarmResult>(client, request, action != ASK) {
-            @Override
-            AlarmResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.alarms(reply);
-            }
-        });
+        return client.start(Call.of(client, request, action != ASK, ReplyReader::alarms));
     }
 
     /**
@@ -60,32 +45,17 @@ public final class MaintenanceClient {
      */
     public CompletableFuture<DowngradeResult> downgrade(int action, String targetVersion) {
         byte[] request = client.writer().downgrade(action, targetVersion);
-        return client.start(new Call<DowngradeResult>(client, request, action != ASK) {
-            @Override
-            DowngradeResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.downgrade(reply);
-            }
-        });
+        return client.start(Call.of(client, request, action != ASK, ReplyReader::downgrade));
     }
 
     /** Has no effect, because Stele reclaims space continuously. Exists for compatibility with etcd. */
     public CompletableFuture<DefragmentResult> defragment() {
-        return client.start(new Call<DefragmentResult>(client, client.writer().defragment(), false) {
-            @Override
-            DefragmentResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.defragment(reply);
-            }
-        });
+        return client.start(Call.of(client, client.writer().defragment(), false, ReplyReader::defragment));
     }
 
     /** Returns a checksum of the connected member's history up to a revision; 0 means the current one. */
     public CompletableFuture<HashKvResult> hashKv(long revision) {
-        return client.start(new Call<HashKvResult>(client, client.writer().hashKv(revision), false) {
-            @Override
-            HashKvResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.hashKv(reply);
-            }
-        });
+        return client.start(Call.of(client, client.writer().hashKv(revision), false, ReplyReader::hashKv));
     }
 
     /** Streams a snapshot file of the connected member. The request is not retried after the first chunk. */
@@ -114,11 +84,6 @@ public final class MaintenanceClient {
 
     /** Transfers leadership to another member. The client must be connected to the leader. */
     public CompletableFuture<MoveLeaderResult> moveLeader(long targetId) {
-        return client.start(new Call<MoveLeaderResult>(client, client.writer().moveLeader(targetId), true) {
-            @Override
-            MoveLeaderResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.moveLeader(reply);
-            }
-        });
+        return client.start(Call.of(client, client.writer().moveLeader(targetId), true, ReplyReader::moveLeader));
     }
 }

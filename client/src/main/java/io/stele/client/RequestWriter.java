@@ -3,9 +3,11 @@ package io.stele.client;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.RequestEncoder;
 import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.AuthChangeRequestEncoder;
+import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
+import io.stele.transport.codec.IndexListRequestEncoder;
+import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.SelectRequestEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -30,18 +32,36 @@ final class RequestWriter extends RequestEncoder<byte[]> {
         return copy();
     }
 
-    byte[] authChange(AuthClient.Change change, byte[] key, byte[] rangeEnd) {
-        AuthChangeRequestEncoder encoder = new AuthChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).sessionId(0).sequence(0);
-        encoder.change(change.change()).permission(change.permission());
-        encoder.flags().clear().noPassword(change.noPassword());
-        byte[] name = change.name().getBytes(StandardCharsets.UTF_8);
-        byte[] role = change.role().getBytes(StandardCharsets.UTF_8);
-        byte[] hash = change.passwordHash().getBytes(StandardCharsets.UTF_8);
-        encoder.putName(name, 0, name.length).putRole(role, 0, role.length);
-        encoder.putPasswordHash(hash, 0, hash.length);
-        encoder.putKey(key, 0, key.length).putRangeEnd(rangeEnd, 0, rangeEnd.length);
-        return end(encoder.limit());
+    byte[] authChange(AuthChange change, String name, String role, String passwordHash, boolean noPassword) {
+        beginAuthChange(change, PermissionType.NULL_VAL, noPassword, name, role, passwordHash);
+        append(NO_BYTES, NO_BYTES);
+        return copy();
+    }
+
+    byte[] permissionChange(AuthChange change, String role, PermissionType type, byte[] key, byte[] rangeEnd) {
+        beginAuthChange(change, type, false, role, "", "");
+        append(key, rangeEnd);
+        return copy();
+    }
+
+    byte[] listIndexes() {
+        var encoder = new IndexListRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return end(encoder.correlationId(0).limit());
+    }
+
+    byte[] createWatch(Watch watch) {
+        WatchOptions options = watch.options;
+        beginWatch(watch.watchId, watch.nextRevision(), options.selector() != null)
+                .previous(options.previous())
+                .progressNotify(options.progressNotify())
+                .noPut(options.noPut())
+                .noDelete(options.noDelete())
+                .requireLeader(options.requireLeader());
+        append(options.start(watch.key).array(), options.end(watch.key).array());
+        if (options.selector() != null) {
+            append(options.selector().array(), 0, options.selector().length());
+        }
+        return copy();
     }
 
     byte[] authRead(AuthQuestion question, String name) {

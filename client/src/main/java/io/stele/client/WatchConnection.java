@@ -61,6 +61,7 @@ final class WatchConnection implements ServerHandler {
     private final WatchClient client;
     private final Endpoint endpoint;
     private final WatchFrames frames = new WatchFrames();
+    private final RequestWriter writer = new RequestWriter();
     private final Long2ObjectHashMap<Request> inFlight = new Long2ObjectHashMap<>();
     private final ArrayDeque<Request> queued = new ArrayDeque<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -132,16 +133,16 @@ final class WatchConnection implements ServerHandler {
     private void send() {
         while (isOpen() && inFlight.size() < IN_FLIGHT_MAX && !queued.isEmpty()) {
             Request next = queued.peek();
-            int length = encode(next);
-            String refusal = length > 0 && next.kind == Kind.CREATE ? refusal(next.watch, length) : null;
+            byte[] request = encode(next);
+            String refusal = request != null && next.kind == Kind.CREATE ? refusal(next.watch, request.length) : null;
             if (refusal != null) {
                 // Later, because the caller may be iterating over the watches.
                 connection.schedule(() -> refuse(next, refusal), 0);
-            } else if (length > 0) {
+            } else if (request != null) {
                 long correlationId = ++lastCorrelationId;
                 int result = credentials.present();
                 if (result == SendResult.QUEUED) {
-                    result = connection.send(frames.buffer(), 0, length, correlationId);
+                    result = connection.send(new HeapBuffer(request), 0, request.length, correlationId);
                 }
                 if (result != SendResult.QUEUED) {
                     // If the buffer is full, it drains when this thread returns. If closed, onClosed fails all
@@ -172,12 +173,12 @@ final class WatchConnection implements ServerHandler {
         }
     }
 
-    /** Returns the encoded length, or 0 if the request is obsolete. */
-    private int encode(Request next) {
+    /** Returns null if the request is obsolete. */
+    private byte[] encode(Request next) {
         return switch (next.kind) {
-            case CREATE -> isCreating(next.watch, next.watchId) ? frames.create(next.watch) : 0;
-            case CANCEL -> frames.cancel(next.watchId);
-            case PROGRESS, BOOKMARK -> frames.progress();
+            case CREATE -> isCreating(next.watch, next.watchId) ? writer.createWatch(next.watch) : null;
+            case CANCEL -> writer.cancelWatch(next.watchId);
+            case PROGRESS, BOOKMARK -> writer.progressOf(List.of());
         };
     }
 

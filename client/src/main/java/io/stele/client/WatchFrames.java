@@ -2,94 +2,30 @@ package io.stele.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.EventFlagsDecoder;
 import io.stele.transport.codec.KeyValueDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.SelectWatchRequestEncoder;
-import io.stele.transport.codec.WatchCancelRequestEncoder;
-import io.stele.transport.codec.WatchCreateRequestEncoder;
 import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
-import io.stele.transport.codec.WatchFlagsEncoder;
-import io.stele.transport.codec.WatchProgressRequestEncoder;
 import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Reads and writes the messages of watches. */
+/** Reads the frames of watch events. */
 final class WatchFrames {
     private final MessageSequence sequence = new MessageSequence();
     private final WatchEventsDecoder head = new WatchEventsDecoder();
     private final WatchEventDecoder event = new WatchEventDecoder();
     private final KeyValueDecoder pair = new KeyValueDecoder();
     private final EventFlagsDecoder flags = new EventFlagsDecoder();
-    private final HeapBuffer buffer = new HeapBuffer();
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final WatchCreateRequestEncoder create = new WatchCreateRequestEncoder();
-    private final SelectWatchRequestEncoder select = new SelectWatchRequestEncoder();
-    private final WatchCancelRequestEncoder cancel = new WatchCancelRequestEncoder();
-    private final WatchProgressRequestEncoder progress = new WatchProgressRequestEncoder();
 
     /** The events of the last frame that are flagged as entering a selection. */
     private final BitSet entered = new BitSet();
 
     private int idsOffset;
     private int idCount;
-
-    /** The last encoded request. */
-    DirectBuffer buffer() {
-        return buffer;
-    }
-
-    int create(Watch watch) {
-        WatchOptions options = watch.options;
-        byte[] key = options.start(watch.key).array();
-        byte[] end = options.end(watch.key).array();
-        if (options.selector() == null) {
-            create.wrapAndApplyHeader(buffer, 0, header)
-                    .correlationId(0)
-                    .watchId(watch.watchId)
-                    .startRevision(watch.nextRevision());
-            write(options, create.flags());
-            return create.putKey(key, 0, key.length)
-                    .putRangeEnd(end, 0, end.length)
-                    .limit();
-        }
-        byte[] selector = options.selector().array();
-        select.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(0)
-                .watchId(watch.watchId)
-                .startRevision(watch.nextRevision());
-        write(options, select.flags());
-        return select.putKey(key, 0, key.length)
-                .putRangeEnd(end, 0, end.length)
-                .putSelector(selector, 0, selector.length)
-                .limit();
-    }
-
-    private static void write(WatchOptions options, WatchFlagsEncoder into) {
-        into.clear()
-                .previous(options.previous())
-                .progressNotify(options.progressNotify())
-                .noPut(options.noPut())
-                .noDelete(options.noDelete())
-                .requireLeader(options.requireLeader());
-    }
-
-    int cancel(long watchId) {
-        cancel.wrapAndApplyHeader(buffer, 0, header).correlationId(0).watchId(watchId);
-        return cancel.limit();
-    }
-
-    int progress() {
-        progress.wrapAndApplyHeader(buffer, 0, header).correlationId(0);
-        progress.putWatchIds(Bytes.EMPTY.array(), 0, 0);
-        return progress.limit();
-    }
 
     /** Decodes a frame of events. {@link #watchId} then gives the watches that they are for. */
     WatchEvents read(DirectBuffer frame, int offset, int length, ServerIdentity server) {

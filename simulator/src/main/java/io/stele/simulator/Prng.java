@@ -1,7 +1,9 @@
 package io.stele.simulator;
 
 import java.util.EnumMap;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The PRNG of a run. It hashes (seed, kind of decision, stream, decision number) instead of drawing from one sequence,
@@ -53,6 +55,19 @@ public final class Prng {
         double lowest = Math.log((double) low);
         double value = Math.exp(lowest + random.nextDouble() * (Math.log((double) high + 1) - lowest));
         return Math.min(high, Math.max(low, (long) value));
+    }
+
+    /** A choice, with a probability in proportion to its weight. {@code below} draws a number below a bound. */
+    public static <T> T weighted(Map<T, Integer> weights, IntUnaryOperator below) {
+        int at = below.applyAsInt(
+                weights.values().stream().mapToInt(Integer::intValue).sum());
+        for (Map.Entry<T, Integer> choice : weights.entrySet()) {
+            at -= choice.getValue();
+            if (at < 0) {
+                return choice.getKey();
+            }
+        }
+        throw new AssertionError("the number is not below the sum of the weights");
     }
 
     private static long mix(long value) {

@@ -3,8 +3,6 @@ package io.stele.simulator;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.SimDisk;
-import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Corrupts copies of a disk whose content is known exactly. The node may refuse to start, or stop, with a {@link
@@ -14,7 +12,7 @@ final class RotTrial {
     private RotTrial() {}
 
     /** Each trial starts from the current disk. The node is stopped before and after. */
-    static void run(World world, Prng prng, int count, List<Consumer<World>> reads) {
+    static void run(World world, Prng prng, int count) {
         for (int i = 0; i < count; i++) {
             SimDisk intact = world.disk;
             long applied = world.prefix.lastIndex();
@@ -24,7 +22,7 @@ final class RotTrial {
                     .text();
             world.timeline.log("rot: " + damage);
             try {
-                trial(world, reads);
+                trial(world);
             } catch (Violation violation) {
                 throw new Violation(violation.check(), "after rot (" + damage + "): " + violation.getMessage());
             } finally {
@@ -34,7 +32,7 @@ final class RotTrial {
         }
     }
 
-    private static void trial(World world, List<Consumer<World>> reads) {
+    private static void trial(World world) {
         try {
             world.bootUnchecked(Injection.Target.ANY, 0, DiskFault.NONE);
         } catch (StorageException e) {
@@ -44,7 +42,7 @@ final class RotTrial {
             return;
         }
         try {
-            world.verify(reads);
+            world.verify();
             world.coverage.note(Sometimes.ROT_WITHOUT_EFFECT);
         } catch (StorageException e) {
             world.coverage.note(Sometimes.ROT_STOPPED_NODE);

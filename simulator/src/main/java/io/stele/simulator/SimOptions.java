@@ -50,14 +50,6 @@ final class SimOptions {
     }
 
     ProcessFault fault(Prng prng) {
-        int sum = faultWeights.values().stream().mapToInt(Integer::intValue).sum();
-        int at = prng.next(Decision.FAULT, sum);
-        for (ProcessFault fault : ProcessFault.values()) {
-            at -= faultWeights.get(fault);
-            if (at < 0) {
-                return fault;
-            }
-        }
-        return ProcessFault.CRASH_AT_CALL;
+        return Prng.weighted(faultWeights, sum -> prng.next(Decision.FAULT, sum));
     }
 }

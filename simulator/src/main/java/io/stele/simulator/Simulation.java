@@ -6,7 +6,6 @@ import io.stele.storage.file.Ballast;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.SimCrash;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -78,7 +77,7 @@ public final class Simulation {
                 prng.stream(Decision.FAULT, 1, world.bootNumber()), 1, isAllocation ? ALLOCATIONS_MAX : CALLS_MAX);
         try {
             world.boot(target, faultyCall, faultAtCall());
-            FullStateReads.ask(world);
+            world.readEverything();
             for (int step = 0; step < options.stepsPerBoot && !endsAt(step); step++) {
                 step();
             }
@@ -196,13 +195,13 @@ public final class Simulation {
 
     private void stopCleanly() {
         world.boot();
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
         world.kill();
         world.boot();
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
         world.close();
         world.boot();
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
         if (options.rotCount > 0) {
             // Not after a power cut: the last WAL group has no header copy then, so its corruption looks like a torn
             // tail.
@@ -211,7 +210,7 @@ public final class Simulation {
             } else {
                 world.close();
             }
-            RotTrial.run(world, prng, options.rotCount, List.of(FullStateReads::ask));
+            RotTrial.run(world, prng, options.rotCount);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.check.ReplyCheck;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Session;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.sim.DiskFault;
@@ -17,6 +18,7 @@ import io.stele.transport.client.sim.SimClientLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * One node with its disk, clock and clients, all run by one thread. The driver chooses which actor runs next, and this
@@ -47,7 +49,9 @@ public final class World {
     final SimClock clock = new SimClock();
     final CommittedPrefix prefix = new CommittedPrefix();
     public final ReplyCheck answers = new ReplyCheck(new ReferenceModel(), coverage);
+    /** The first client verifies data; the others generate load. */
     final List<Session> sessions = new ArrayList<>();
+
     Actor stepping = Actor.BOOT;
     Injection injection;
     private Node node;
@@ -243,8 +247,21 @@ public final class World {
     }
 
     /** Sends a client's request and assigns its correlation ID. */
-    public void send(Session session, java.util.function.LongFunction<Call> maker) {
-        session.send(maker.apply(++lastCorrelationId), prefix.lastIndex());
+    public Call send(Session session, LongFunction<Call> maker) {
+        Call call = maker.apply(++lastCorrelationId);
+        session.send(call, prefix.lastIndex());
+        return call;
+    }
+
+    public Call send(int client, RequestWriter request, String text) {
+        return send(sessions.get(client), id -> request.call(id, text));
+    }
+    /** Sends requests that together read all of the node's data. Their replies are checked like any others. */
+    void readEverything() {
+        for (long revision : new long[] {0, Math.max(1, revision() - 1), Math.max(1, revision() / 2)}) {
+            send(0, new RequestWriter().everything(revision), "everything at revision " + revision);
+        }
+        send(0, new RequestWriter().leases(), "list leases");
     }
 
     /** Closes a client's connection and opens another. */
@@ -289,9 +306,9 @@ public final class World {
     }
 
     /** Compares the node's current state and some history with the model, and checks its internal consistency. */
-    public void verify(List<Consumer<World>> reads) {
+    public void verify() {
         runUntil("ready", this::isReady);
-        reads.forEach(question -> question.accept(this));
+        readEverything();
         runUntil("answered", this::isQuiet);
         DiskCheck.running(node);
     }
@@ -368,11 +385,6 @@ public final class World {
         answers.noteLost();
         coverage.run(stepCount, clock.nanoTime());
         return new Verdict(name, violation, timeline.hash(), coverage);
-    }
-
-    /** The first client verifies data; the others generate load. */
-    public Session session(int number) {
-        return sessions.get(number);
     }
 
     public long revision() {

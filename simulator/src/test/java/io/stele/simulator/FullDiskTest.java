@@ -4,14 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.simulator.workload.Session;
 import io.stele.storage.file.Ballast;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -48,20 +44,20 @@ class FullDiskTest {
 
         for (int i = 0; i < keys; i++) {
             byte[] key = key(i);
-            assertEquals(null, call("delete", (writer, id) -> writer.delete(id, key, ONE_KEY, true)), "delete " + i);
+            assertEquals(null, call("delete", new RequestWriter().delete(key, ONE_KEY, true)), "delete " + i);
         }
-        assertEquals(null, call("compact", (writer, id) -> writer.compact(id, world.revision(), true)));
+        assertEquals(null, call("compact", new RequestWriter().compact(world.revision(), true)));
         assertEquals(NO_SPACE, put());
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
 
         world.disk.quota(Long.MAX_VALUE);
         world.runUntil("there is space", () -> !world.node().isOutOfSpace());
         assertTrue(world.disk.names().contains(Ballast.NAME), "the ballast is reserved again");
         assertEquals(null, put());
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
         world.kill();
         world.boot();
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
         world.close();
     }
 
@@ -77,7 +73,7 @@ class FullDiskTest {
         fill();
         world.kill();
         world.boot();
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
         world.disk.quota(Long.MAX_VALUE);
         world.runUntil("there is space", () -> !world.node().isOutOfSpace());
         assertEquals(null, put());
@@ -98,7 +94,7 @@ class FullDiskTest {
 
     private String put() {
         byte[] key = key(keys);
-        String error = call("put", (writer, id) -> writer.put(id, key, new byte[600], 0, 0));
+        String error = call("put", new RequestWriter().put(key, new byte[600], 0, 0));
         keys += error == null ? 1 : 0;
         return error;
     }
@@ -108,16 +104,9 @@ class FullDiskTest {
     }
 
     /** The reply's error, or null. */
-    private String call(String text, ObjLongConsumer<RequestWriter> request) {
-        Session session = world.session(1);
-        Call[] made = new Call[1];
-        world.send(session, id -> {
-            RequestWriter writer = new RequestWriter();
-            request.accept(writer, id);
-            made[0] = new Call(id, writer.take(), text);
-            return made[0];
-        });
+    private String call(String text, RequestWriter request) {
+        Call call = world.send(1, request, text);
         world.runUntil("answered", world::isQuiet);
-        return CanonicalReply.errorText(made[0].frames.get(0));
+        return call.error();
     }
 }

@@ -1,8 +1,11 @@
 package io.stele.transport;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.transport.codec.AlarmRequestEncoder;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthChangeRequestEncoder;
 import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.CloseSessionRequestEncoder;
 import io.stele.transport.codec.CompactRequestEncoder;
@@ -14,6 +17,9 @@ import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.DiagnosticsRequestEncoder;
 import io.stele.transport.codec.DowngradeRequestEncoder;
 import io.stele.transport.codec.HashKvRequestEncoder;
+import io.stele.transport.codec.IndexCreateRequestEncoder;
+import io.stele.transport.codec.IndexDropRequestEncoder;
+import io.stele.transport.codec.LabelFormat;
 import io.stele.transport.codec.LeaseGrantRequestEncoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
 import io.stele.transport.codec.LeaseLeasesRequestEncoder;
@@ -26,13 +32,20 @@ import io.stele.transport.codec.MetricsRequestEncoder;
 import io.stele.transport.codec.MoveLeaderRequestEncoder;
 import io.stele.transport.codec.NoOperationEncoder;
 import io.stele.transport.codec.OpenSessionRequestEncoder;
+import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.PutRequestEncoder;
 import io.stele.transport.codec.RangeRequestEncoder;
+import io.stele.transport.codec.SelectWatchRequestEncoder;
 import io.stele.transport.codec.SnapshotRequestEncoder;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import io.stele.transport.codec.StatusRequestEncoder;
 import io.stele.transport.codec.TxnRequestEncoder;
+import io.stele.transport.codec.WatchCancelRequestEncoder;
+import io.stele.transport.codec.WatchCreateRequestEncoder;
+import io.stele.transport.codec.WatchFlagsEncoder;
+import io.stele.transport.codec.WatchProgressRequestEncoder;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
 
@@ -210,6 +223,67 @@ public abstract class RequestEncoder<R> {
         var encoder = new MoveLeaderRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).targetId(targetId);
         return end(encoder.limit());
+    }
+
+    public final R createIndex(String name, byte[] prefix, LabelFormat format, String labelsPointer) {
+        var encoder = new IndexCreateRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.correlationId(0).sessionId(0).sequence(0).format(format);
+        return end(encoder.name(name)
+                .putPrefix(prefix, 0, prefix.length)
+                .labelsPointer(labelsPointer)
+                .limit());
+    }
+
+    public final R dropIndex(String name) {
+        var encoder = new IndexDropRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return end(encoder.correlationId(0).sessionId(0).sequence(0).name(name).limit());
+    }
+
+    public final R cancelWatch(long watchId) {
+        var encoder = new WatchCancelRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return end(encoder.correlationId(0).watchId(watchId).limit());
+    }
+    /** Requests the progress of these watches, or of all on the connection if none is named. */
+    public final R progressOf(List<Long> watchIds) {
+        ByteBuffer ids = ByteBuffer.allocate(watchIds.size() * Long.BYTES).order(LITTLE_ENDIAN);
+        watchIds.forEach(ids::putLong);
+        var encoder = new WatchProgressRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return end(encoder.correlationId(0)
+                .putWatchIds(ids.array(), 0, ids.capacity())
+                .limit());
+    }
+    /** Replaces the buffer's content, and returns the flags to set. The key, the range end and any selector follow. */
+    protected final WatchFlagsEncoder beginWatch(long watchId, long startRevision, boolean hasSelector) {
+        if (hasSelector) {
+            var encoder = new SelectWatchRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+            limit = encoder.correlationId(0)
+                    .watchId(watchId)
+                    .startRevision(startRevision)
+                    .limit();
+            return encoder.flags().clear();
+        }
+        var encoder = new WatchCreateRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        limit = encoder.correlationId(0)
+                .watchId(watchId)
+                .startRevision(startRevision)
+                .limit();
+        return encoder.flags().clear();
+    }
+    /** Replaces the buffer's content. The key and the range end follow. */
+    protected final void beginAuthChange(
+            AuthChange change,
+            PermissionType permission,
+            boolean noPassword,
+            String name,
+            String role,
+            String passwordHash) {
+        var encoder = new AuthChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.correlationId(0).sessionId(0).sequence(0).change(change).permission(permission);
+        encoder.flags().clear().noPassword(noPassword);
+        limit = encoder.limit();
+        append(name.getBytes(UTF_8), role.getBytes(UTF_8));
+        byte[] hash = passwordHash.getBytes(UTF_8);
+        append(hash, 0, hash.length);
     }
 
     /** The key and the value follow. */

@@ -9,14 +9,11 @@ import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.PromotionCheck;
+import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.codec.MemberChangeRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.MoveLeaderRequestEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Adds, promotes, replaces and removes members and transfers leadership, regardless of faults. Starts the processes of
@@ -42,8 +39,6 @@ final class Administrator {
     private final SplittableRandom variants;
     private final PromotionCheck promotions;
     private final int place;
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final List<SimMember> retiring = new ArrayList<>();
     private long correlationId = FIRST_CORRELATION_ID;
     private long nextActionNs;
@@ -203,35 +198,28 @@ final class Administrator {
     }
 
     private void change(int operation, long memberId, String peerUrls, Sometimes onSuccess) {
-        MemberChangeRequestEncoder change = new MemberChangeRequestEncoder();
-        change.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(++correlationId)
-                .memberId(memberId)
-                .operation((short) operation);
-        change.name("").peerUrls(peerUrls).clientUrls("");
+        RequestWriter change = new RequestWriter().memberChange(operation, memberId, List.of(peerUrls), List.of());
         SimMember concerned = world.memberById(memberId);
-        ask(onSuccess + " " + (concerned == null ? peerUrls : concerned), change.limit(), onSuccess);
+        ask(onSuccess + " " + (concerned == null ? peerUrls : concerned), change, onSuccess);
     }
 
     private void moveLeader(long target) {
-        MoveLeaderRequestEncoder move = new MoveLeaderRequestEncoder();
-        move.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(++correlationId)
-                .targetId(target);
         SimMember leader = world.leader();
         member = leader == null ? member : leader;
-        ask("move the leader to " + world.memberById(target), move.limit(), Sometimes.LEADER_MOVED);
+        ask(
+                "move the leader to " + world.memberById(target),
+                new RequestWriter().moveLeader(target),
+                Sometimes.LEADER_MOVED);
     }
 
-    private void ask(String what, int length, Sometimes onSuccess) {
+    private void ask(String what, RequestWriter request, Sometimes onSuccess) {
         world.log("administrator asks " + member + ": " + what);
         asked = what;
         askedNs = world.time.nanoTime();
         success = onSuccess;
         bootNumber = member.bootNumber();
         connection = member.connect();
-        connection.send(buffer, 0, length);
-        member.wake(world.time.nanoTime());
+        member.send(connection, request.take(++correlationId));
     }
 
     private void listen(long nowNs) {

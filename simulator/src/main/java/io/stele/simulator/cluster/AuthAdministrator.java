@@ -19,8 +19,7 @@ final class AuthAdministrator {
     AuthAdministrator(ClusterWorld world) {
         this.world = world;
         random = world.prng.stream(Decision.AUTH, 0, 0);
-        client = new ClusterClient(world, CLIENT_NUMBER);
-        client.stop();
+        client = ClusterClient.passive(world, CLIENT_NUMBER);
         world.clients.add(client);
     }
 

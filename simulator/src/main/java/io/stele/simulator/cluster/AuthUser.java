@@ -6,7 +6,7 @@ import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
-import io.stele.simulator.workload.WatchRequestWriter;
+import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.simulator.workload.Workload;
 import io.stele.simulator.workload.WorkloadOptions;
@@ -50,8 +50,7 @@ final class AuthUser implements ConnectedClient {
         random = world.prng.stream(Decision.AUTH, 1L + number, 0);
         user = name(random);
         identity = Identity.certificate(user);
-        client = new ClusterClient(world, FIRST_CLIENT_NUMBER + number);
-        client.stop();
+        client = ClusterClient.passive(world, FIRST_CLIENT_NUMBER + number);
         client.listener(this::onAnswered);
         world.clients.add(client);
         WorkloadOptions options = WorkloadOptions.draw(random);
@@ -120,9 +119,7 @@ final class AuthUser implements ConnectedClient {
             watched.connectedClients.add(this);
             watch = watched.connect().caller(identity.caller());
             WatchSpec spec = new WatchSpec(WATCHED_KEY, new byte[0], 0, false, false, false, false, false);
-            byte[] request = new WatchRequestWriter().create(world.nextCorrelationId(), spec, 0, 0);
-            watch.send(new UnsafeBuffer(request), 0, request.length);
-            watched.wake(world.time.nanoTime());
+            watched.send(watch, new RequestWriter().watch(spec, 0, 0).take(world.nextCorrelationId()));
         }
     }
 

@@ -5,10 +5,10 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
 import io.stele.transport.client.sim.SimClient;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -43,6 +43,13 @@ final class ClusterClient implements ConnectedClient {
         random = world.prng.stream(Decision.CLIENT, number, 0);
         place = world.scheduler.add(this::turn);
         world.scheduler.set(place, world.time.nanoTime() + random.nextLong(world.options.thinkNs));
+    }
+
+    /** A client that sends only the requests that it is given. */
+    static ClusterClient passive(ClusterWorld world, int number) {
+        ClusterClient client = new ClusterClient(world, number);
+        client.stop();
+        return client;
     }
 
     private void turn() {
@@ -80,11 +87,12 @@ final class ClusterClient implements ConnectedClient {
 
     /** Connects to a random member unless it is connected; false if no member is up. */
     boolean ensureConnected() {
+        return ensureConnected(random);
+    }
+    /** Likewise, with the caller's random numbers. */
+    boolean ensureConnected(SplittableRandom chooser) {
         if (connection == null) {
-            List<SimMember> up = world.up();
-            if (!up.isEmpty()) {
-                connect(up.get(random.nextInt(up.size())));
-            }
+            world.anyUp(chooser).ifPresent(this::connect);
         }
         return connection != null;
     }
@@ -137,6 +145,10 @@ final class ClusterClient implements ConnectedClient {
         connection.caller(call.identity.caller()).send(new UnsafeBuffer(call.request), 0, call.request.length);
         member.wake(world.time.nanoTime() + world.options.cycleNs);
         return call;
+    }
+
+    Call send(RequestWriter request, String text) {
+        return send(id -> request.call(id, text));
     }
 
     @Override

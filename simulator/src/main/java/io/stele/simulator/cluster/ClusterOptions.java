@@ -265,18 +265,7 @@ final class ClusterOptions {
     }
 
     ClusterFault fault(SplittableRandom random) {
-        int sum = 0;
-        for (int weight : faultWeights.values()) {
-            sum += weight;
-        }
-        int at = random.nextInt(sum);
-        for (ClusterFault fault : ClusterFault.values()) {
-            at -= faultWeights.get(fault);
-            if (at < 0) {
-                return fault;
-            }
-        }
-        return ClusterFault.CALM;
+        return Prng.weighted(faultWeights, random::nextInt);
     }
 
     /** An exponentially distributed time with this average. */

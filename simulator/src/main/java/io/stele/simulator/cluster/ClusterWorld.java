@@ -32,6 +32,7 @@ import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -148,6 +149,18 @@ public final class ClusterWorld {
             }
         }
         return up;
+    }
+
+    Optional<SimMember> anyUp(SplittableRandom random) {
+        List<SimMember> up = up();
+        return up.isEmpty() ? Optional.empty() : Optional.of(up.get(random.nextInt(up.size())));
+    }
+    /** Stops the random requests of all clients. */
+    void settleClients() {
+        clients.forEach(ClusterClient::stop);
+        watchers.forEach(WatchClient::settle);
+        holders.forEach(LeaseClient::settle);
+        writers.forEach(ExactlyOnceClient::settle);
     }
 
     /** The member that considers itself the leader in the highest term; null if there is none. */

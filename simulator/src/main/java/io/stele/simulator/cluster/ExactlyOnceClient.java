@@ -46,8 +46,7 @@ final class ExactlyOnceClient {
         random = world.prng.stream(Decision.EXACTLY_ONCE, number, 0);
         name = "writer " + number;
         for (int i = 0; i < 2; i++) {
-            ClusterClient client = new ClusterClient(world, FIRST_NUMBER + 2 * number + i);
-            client.stop();
+            ClusterClient client = ClusterClient.passive(world, FIRST_NUMBER + 2 * number + i);
             client.listener(this::onAnswered);
             clients.add(client);
         }
@@ -72,7 +71,7 @@ final class ExactlyOnceClient {
     private void turn() {
         long nowNs = world.time.nanoTime();
         world.scheduler.set(place, nowNs + ClusterOptions.around(random, options.thinkNs));
-        if ((isSettling && isSettled()) || !connect()) {
+        if ((isSettling && isSettled()) || !clients.stream().allMatch(client -> client.ensureConnected(random))) {
             return;
         }
         if (closing != null) {
@@ -96,25 +95,12 @@ final class ExactlyOnceClient {
         return oneIn > 0 && random.nextInt(oneIn) == 0;
     }
 
-    private boolean connect() {
-        List<SimMember> up = world.up();
-        for (ClusterClient client : clients) {
-            if (client.member() == null) {
-                if (up.isEmpty()) {
-                    return false;
-                }
-                client.connect(up.get(random.nextInt(up.size())));
-            }
-        }
-        return true;
-    }
-
     private void open() {
         if (opening == null || opening.outcome != Call.Outcome.WAITING) {
             long nonce = random.nextLong();
-            opening = send(0, id -> new RequestWriter().openSession(id, nonce).take(), "open a session");
+            opening = send(0, id -> new RequestWriter().openSession(nonce), "open a session");
             for (int i = random.nextInt(options.unusedMax + 1); i > 0; i--) {
-                send(1, id -> new RequestWriter().openSession(id, id).take(), "open a session that stays unused");
+                send(1, id -> new RequestWriter().openSession(id), "open a session that stays unused");
             }
         }
     }
@@ -123,22 +109,22 @@ final class ExactlyOnceClient {
         if (closing == null || closing.outcome != Call.Outcome.WAITING) {
             closing = send(
                     0,
-                    id -> new RequestWriter().closeSession(id, closingId).take(),
+                    id -> new RequestWriter().closeSession(closingId),
                     "close session " + Long.toHexString(closingId));
         }
     }
 
     /** Sends a request over one of the connections. */
-    Call send(int connection, LongFunction<byte[]> request, String text) {
+    Call send(int connection, LongFunction<RequestWriter> request, String text) {
         return clients.get(connection).send(id -> {
-            Call call = new Call(id, request.apply(id), name + ": " + text);
+            Call call = request.apply(id).call(id, name + ": " + text);
             call.isOfOwnKey = true;
             return call;
         });
     }
 
     private void onAnswered(Call call) {
-        String error = CanonicalReply.errorText(call.frames.get(0));
+        String error = call.error();
         if (call == opening) {
             sessionId = error == null ? CanonicalReply.openedSession(call.frames.get(0)) : sessionId;
         } else if (call == closing) {

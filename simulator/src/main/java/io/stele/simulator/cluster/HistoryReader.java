@@ -6,7 +6,7 @@ import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
-import io.stele.simulator.workload.WatchRequestWriter;
+import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
@@ -49,9 +49,7 @@ final class HistoryReader implements ConnectedClient {
         check = new WatchCheck("history of " + member, all, history, world.coverage);
         connection = member.connect();
         member.connectedClients.add(this);
-        byte[] request = new WatchRequestWriter().create(CORRELATION_ID, all, 0, oldest);
-        connection.send(new UnsafeBuffer(request), 0, request.length);
-        member.wake(world.time.nanoTime());
+        member.send(connection, new RequestWriter().watch(all, 0, oldest).take(CORRELATION_ID));
     }
 
     /** Disconnects. */

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.LongFunction;
 
 /**
  * A client that holds one lease after another. It attaches keys, renews the lease and queries its TTL, and then revokes
@@ -59,8 +58,7 @@ final class LeaseClient {
         options = world.options.leases;
         check = world.leases;
         random = world.prng.stream(Decision.LEASE, number, 0);
-        client = new ClusterClient(world, FIRST_NUMBER + number);
-        client.stop();
+        client = ClusterClient.passive(world, FIRST_NUMBER + number);
         client.listener(this::onAnswered);
         place = world.scheduler.add(this::turn);
         world.scheduler.set(place, world.time.nanoTime() + ClusterOptions.around(random, options.thinkNs));
@@ -83,15 +81,8 @@ final class LeaseClient {
         long nowNs = world.time.nanoTime();
         world.scheduler.set(place, nowNs + ClusterOptions.around(random, options.thinkNs));
         noteLostRenewals();
-        if (isSettled) {
+        if (isSettled || !client.ensureConnected(random)) {
             return;
-        }
-        if (client.member() == null) {
-            List<SimMember> up = world.up();
-            if (up.isEmpty()) {
-                return;
-            }
-            client.connect(up.get(random.nextInt(up.size())));
         }
         switch (state) {
             case NONE -> grant();
@@ -112,8 +103,7 @@ final class LeaseClient {
         leaseId = FIRST_LEASE_ID * (number + 1) + ++leaseCount;
         ttl = LeaseOptions.ttl(random);
         check.onGrantSent(leaseId, ttl);
-        grant = send(
-                id -> new RequestWriter().grant(id, leaseId, ttl).take(), "grant lease " + leaseId + " for " + ttl);
+        grant = client.send(new RequestWriter().leaseGrant(leaseId, ttl), "grant lease " + leaseId + " for " + ttl);
         state = State.REQUESTED;
     }
 
@@ -147,7 +137,7 @@ final class LeaseClient {
         }
         if (options.revokeOneIn > 0 && random.nextInt(options.revokeOneIn) == 0) {
             check.onRevokeSent(leaseId);
-            send(id -> new RequestWriter().revoke(id, leaseId).take(), "revoke lease " + leaseId);
+            client.send(new RequestWriter().leaseRevoke(leaseId), "revoke lease " + leaseId);
             state = State.NEGLECTED;
         } else if (random.nextInt(options.neglectOneIn) == 0) {
             state = State.NEGLECTED;
@@ -162,22 +152,18 @@ final class LeaseClient {
 
     private void renew() {
         check.onRenewalSent(leaseId);
-        renewals.add(send(id -> new RequestWriter().keepAlive(id, leaseId).take(), "keep lease " + leaseId + " alive"));
+        renewals.add(client.send(new RequestWriter().leaseKeepAlive(leaseId), "keep lease " + leaseId + " alive"));
     }
 
     private void put() {
         byte[] key = ("lease/" + number + "/" + random.nextInt(KEYS_OF_ONE)).getBytes(StandardCharsets.US_ASCII);
         byte[] value = new byte[random.nextInt(20)];
-        send(id -> new RequestWriter().put(id, key, value, leaseId, 0).take(), "put with lease " + leaseId);
+        client.send(new RequestWriter().put(key, value, leaseId, 0), "put with lease " + leaseId);
     }
 
     private void timeToLive() {
         boolean withKeys = random.nextBoolean();
-        send(id -> new RequestWriter().timeToLive(id, leaseId, withKeys).take(), "time to live of lease " + leaseId);
-    }
-
-    private Call send(LongFunction<byte[]> request, String text) {
-        return client.send(id -> new Call(id, request.apply(id), text));
+        client.send(new RequestWriter().leaseTimeToLive(leaseId, withKeys), "time to live of lease " + leaseId);
     }
 
     private void onAnswered(Call call) {

@@ -8,7 +8,6 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.KeyValueDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.function.LongFunction;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -52,18 +51,18 @@ final class Locker {
     void step(boolean isTired) {
         switch (state) {
             case NEW -> {
-                entry = send(id -> new RequestWriter().put(id, key, new byte[0], leaseId, 0), "wait for the lock");
+                entry = send(new RequestWriter().put(key, new byte[0], leaseId, 0), "wait for the lock");
                 state = State.ENTERING;
             }
             case ENTERING -> enter();
             case WAITING -> {
                 if (read == null || read.outcome != Call.Outcome.WAITING) {
-                    read = send(id -> new RequestWriter().between(id, PREFIX, PREFIX_END), "read the lock");
+                    read = send(new RequestWriter().between(PREFIX, PREFIX_END), "read the lock");
                 }
             }
             case HOLDING -> {
                 if (isTired) {
-                    send(id -> new RequestWriter().delete(id, key, new byte[0], false), "release the lock");
+                    send(new RequestWriter().delete(key, new byte[0], false), "release the lock");
                     state = State.GONE;
                 }
             }
@@ -73,12 +72,12 @@ final class Locker {
         }
     }
 
-    private Call send(LongFunction<RequestWriter> request, String text) {
-        return client.send(id -> new Call(id, request.apply(id).take(), text + " with lease " + leaseId));
+    private Call send(RequestWriter request, String text) {
+        return client.send(request, text + " with lease " + leaseId);
     }
 
     private void enter() {
-        if (entry.outcome == Call.Outcome.ANSWERED && CanonicalReply.errorText(entry.frames.get(0)) == null) {
+        if (entry.outcome == Call.Outcome.ANSWERED && entry.error() == null) {
             token = CanonicalReply.revision(entry.frames.get(0));
             state = State.WAITING;
         } else if (entry.outcome != Call.Outcome.WAITING) {
@@ -87,7 +86,7 @@ final class Locker {
     }
 
     void onAnswered(Call call) {
-        if (call != read || state != State.WAITING || CanonicalReply.errorText(call.frames.get(0)) != null) {
+        if (call != read || state != State.WAITING || call.error() != null) {
             return;
         }
         boolean isThere = false;

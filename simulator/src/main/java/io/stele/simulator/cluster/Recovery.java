@@ -51,10 +51,7 @@ final class Recovery {
             }
         }
         core.forEach(SimMember::boot);
-        world.clients.forEach(ClusterClient::stop);
-        world.watchers.forEach(WatchClient::settle);
-        world.holders.forEach(LeaseClient::settle);
-        world.writers.forEach(ExactlyOnceClient::settle);
+        world.settleClients();
         if (administrator != null) {
             settle();
             core = core();
@@ -157,8 +154,7 @@ final class Recovery {
             if (!membership.isVoter(member.memberId())) {
                 continue; // a learner sends clients to the others
             }
-            ClusterClient client = new ClusterClient(world, 100 + member.number);
-            client.stop();
+            ClusterClient client = ClusterClient.passive(world, 100 + member.number);
             client.waitForEver();
             client.connect(member);
             askers.add(client);
@@ -229,24 +225,16 @@ final class Recovery {
     private void ask(ClusterClient client, List<Call> calls) {
         long revision = Math.max(1, world.answers.model().compactRevision()); // the oldest readable revision
         byte[] key = "k000".getBytes(StandardCharsets.US_ASCII);
-        calls.add(send(
-                client,
-                id -> new RequestWriter().put(id, key, new byte[10], 0, 0).take(),
-                "last put"));
-        calls.add(send(client, id -> new RequestWriter().everything(id, 0).take(), "everything"));
-        calls.add(send(
-                client,
-                id -> new RequestWriter().everything(id, revision).take(),
-                "everything at revision " + revision));
-        calls.add(send(client, id -> new RequestWriter().leases(id).take(), "leases"));
+        calls.add(send(client, new RequestWriter().put(key, new byte[10], 0, 0), "last put"));
+        calls.add(send(client, new RequestWriter().everything(0), "everything"));
+        calls.add(send(client, new RequestWriter().everything(revision), "everything at revision " + revision));
+        calls.add(send(client, new RequestWriter().leases(), "leases"));
     }
 
-    private Call send(ClusterClient client, java.util.function.LongFunction<byte[]> request, String text) {
-        return client.send(id -> {
-            Call call = new Call(id, request.apply(id), text);
-            // A member that meets a damaged page stops serving and steps down.
-            call.mustSucceed = world.members.stream().noneMatch(member -> member.rot.isDamaged());
-            return call;
-        });
+    private Call send(ClusterClient client, RequestWriter request, String text) {
+        Call call = client.send(request, text);
+        // A member that meets a damaged page stops serving and steps down.
+        call.mustSucceed = world.members.stream().noneMatch(member -> member.rot.isDamaged());
+        return call;
     }
 }

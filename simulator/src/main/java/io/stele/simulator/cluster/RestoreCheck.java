@@ -77,10 +77,10 @@ final class RestoreCheck {
         start();
         Held current = serveNewClients();
         for (long lease : old.leases) {
-            expect(ApiError.LEASE_NOT_FOUND, Identity.ROOT, new RequestWriter().revoke(1, lease));
+            expect(ApiError.LEASE_NOT_FOUND, Identity.ROOT, new RequestWriter().leaseRevoke(lease));
         }
         for (long lease : current.leases) {
-            expect(null, Identity.ROOT, new RequestWriter().revoke(1, lease));
+            expect(null, Identity.ROOT, new RequestWriter().leaseRevoke(lease));
         }
         for (long session : old.sessions) {
             expect(ApiError.SESSION_NOT_FOUND, Identity.ROOT, put(0).numbered(session, 1));
@@ -143,12 +143,13 @@ final class RestoreCheck {
         for (int i = 0; i < CLIENTS; i++) {
             long lease = new LeaseGrantReplyDecoder()
                     .wrapAndApplyHeader(
-                            new UnsafeBuffer(expect(null, Identity.ROOT, new RequestWriter().grant(1, 0, TTL_SECONDS))),
+                            new UnsafeBuffer(
+                                    expect(null, Identity.ROOT, new RequestWriter().leaseGrant(0, TTL_SECONDS))),
                             0,
                             new MessageHeaderDecoder())
                     .leaseId();
             long session = CanonicalReply.openedSession(
-                    expect(null, Identity.ROOT, new RequestWriter().openSession(1, random.nextLong())));
+                    expect(null, Identity.ROOT, new RequestWriter().openSession(random.nextLong())));
             expect(null, Identity.ROOT, put(lease).numbered(session, 1));
             held.leases.add(lease);
             held.sessions.add(session);
@@ -167,12 +168,12 @@ final class RestoreCheck {
     }
 
     private static RequestWriter put(long lease) {
-        return new RequestWriter().put(1, ("restored/" + lease).getBytes(US_ASCII), new byte[1], lease, 0);
+        return new RequestWriter().put(("restored/" + lease).getBytes(US_ASCII), new byte[1], lease, 0);
     }
 
     /** {@code error}: null for success. */
     private byte[] expect(ApiError error, Identity identity, RequestWriter request) {
-        byte[] reply = call(identity, request.take());
+        byte[] reply = call(identity, request.take(1));
         String text = CanonicalReply.errorText(reply);
         if (error == null ? text != null : !error.text().equals(text)) {
             throw new Violation(

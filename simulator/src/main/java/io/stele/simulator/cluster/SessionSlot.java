@@ -106,8 +106,7 @@ final class SessionSlot {
             retryIfDue(isSettling);
         } else if (!key.isUnknown() && (!key.isKnown() || isSettling)) {
             if (!hasRead || !key.isKnown()) {
-                read = client.send(
-                        0, id -> new RequestWriter().get(id, key.key()).take(), "read " + name);
+                read = client.send(0, id -> new RequestWriter().get(key.key()), "read " + name);
             }
         } else {
             sequence += (long) SLOTS * (1 + (sequence == 0 ? 0 : random.nextInt(2)));
@@ -150,7 +149,7 @@ final class SessionSlot {
         boolean isNumbered = world.ports.writesAreNumbered();
         attempt.copies.add(client.send(
                 connection,
-                id -> attempt.write.request(id, isNumbered ? attempt.sessionId : 0, isNumbered ? attempt.sequence : 0),
+                id -> attempt.write.request(isNumbered ? attempt.sessionId : 0, isNumbered ? attempt.sequence : 0),
                 attempt.write + " number " + attempt.sequence + " in " + Long.toHexString(attempt.sessionId)
                         + (attempt.copies.isEmpty() ? "" : ", again")));
     }

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** One member. Its disk persists, while each start creates a new process and clock. */
 public final class SimMember {
@@ -226,6 +227,12 @@ public final class SimMember {
 
     SimClient connect() {
         return link.connect().caller(Identity.ROOT.caller());
+    }
+
+    /** Sends a request on one of its connections, and has it served at once. */
+    void send(SimClient connection, byte[] request) {
+        connection.send(new UnsafeBuffer(request), 0, request.length);
+        wake(world.time.nanoTime());
     }
 
     /** Schedules a duty cycle, because input has arrived. */

@@ -7,8 +7,8 @@ import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
+import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchOptions;
-import io.stele.simulator.workload.WatchRequestWriter;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
@@ -74,7 +74,7 @@ final class WatchClient implements ConnectedClient {
     private final SplittableRandom random;
     private final int place;
     private final EventHistory history;
-    private final WatchRequestWriter writer = new WatchRequestWriter();
+    private final RequestWriter writer = new RequestWriter();
     private final List<Watch> watches = new ArrayList<>();
     private final Map<Long, PendingRequest> asked = new LinkedHashMap<>();
     private final Map<Long, Watch> byId = new LinkedHashMap<>();
@@ -104,10 +104,7 @@ final class WatchClient implements ConnectedClient {
             leave("has no reply from " + member);
         }
         if (connection == null) {
-            List<SimMember> up = world.up();
-            if (!up.isEmpty()) {
-                connect(up.get(random.nextInt(up.size())));
-            }
+            world.anyUp(random).ifPresent(this::connect);
         } else if (!isSettled) {
             act(nowNs);
         }
@@ -177,7 +174,7 @@ final class WatchClient implements ConnectedClient {
         if (happens(options.cancelOneIn) && !byId.isEmpty()) {
             Watch watch = any();
             log("cancels " + watch.check);
-            send(writer.cancel(nextRequest(Kind.CANCEL, watch, List.of(watch.watchId)), watch.watchId));
+            send(writer.cancelWatch(watch.watchId).take(nextRequest(Kind.CANCEL, watch, List.of(watch.watchId))));
         }
         if (happens(options.leaveOneIn)) {
             leave("leaves " + member);
@@ -194,7 +191,7 @@ final class WatchClient implements ConnectedClient {
 
     private void requestProgress() {
         List<Long> ids = random.nextBoolean() || byId.isEmpty() ? List.of() : List.of(any().watchId, any().watchId);
-        send(writer.progress(nextRequest(Kind.PROGRESS, null, ids), ids));
+        send(writer.progressOf(ids).take(nextRequest(Kind.PROGRESS, null, ids)));
     }
 
     /** Resumes the closed watches at their next revisions. */
@@ -209,7 +206,7 @@ final class WatchClient implements ConnectedClient {
                 long id = nextRequest(Kind.CREATE, watch, wantedId == 0 ? List.of() : List.of(wantedId));
                 log("asks " + member + " for " + watch.check + " of " + watch.spec + " from revision "
                         + watch.check.next());
-                send(writer.create(id, watch.spec, wantedId, watch.check.next()));
+                send(writer.watch(watch.spec, wantedId, watch.check.next()).take(id));
             }
         }
     }

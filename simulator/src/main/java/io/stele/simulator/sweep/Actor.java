@@ -1,9 +1,7 @@
 package io.stele.simulator.sweep;
 
 import io.stele.simulator.World;
-import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.simulator.workload.Session;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
@@ -32,38 +30,33 @@ public final class Actor {
     public Actor put(String key, int valueLength, long lease) {
         byte[] value = new byte[valueLength];
         java.util.Arrays.fill(value, (byte) ++fill);
-        return send("put " + key, (writer, id) -> writer.put(id, bytes(key), value, lease, 0));
+        return send("put " + key, new RequestWriter().put(bytes(key), value, lease, 0));
     }
 
     public Actor get(String key) {
-        return send("get " + key, (writer, id) -> writer.get(id, bytes(key)));
+        return send("get " + key, new RequestWriter().get(bytes(key)));
     }
 
     public Actor delete(String from, String end) {
-        return send("delete " + from, (writer, id) -> writer.delete(id, bytes(from), bytes(end), true));
+        return send("delete " + from, new RequestWriter().delete(bytes(from), bytes(end), true));
     }
 
     public Actor compact(int back) {
         long revision = Math.max(1, world.revision() - back);
-        return send("compact " + revision, (writer, id) -> writer.compact(id, revision, true));
+        return send("compact " + revision, new RequestWriter().compact(revision, true));
     }
 
     public Actor grant(long lease) {
-        return send("grant lease " + lease, (writer, id) -> writer.grant(id, lease, 1000));
+        return send("grant lease " + lease, new RequestWriter().leaseGrant(lease, 1000));
     }
 
     public Actor revoke(long lease) {
-        return send("revoke lease " + lease, (writer, id) -> writer.revoke(id, lease));
+        return send("revoke lease " + lease, new RequestWriter().leaseRevoke(lease));
     }
 
     /** Any other request. */
-    public Actor send(String text, java.util.function.ObjLongConsumer<RequestWriter> request) {
-        Session session = world.session(Math.max(1, client));
-        world.send(session, id -> {
-            RequestWriter writer = new RequestWriter();
-            request.accept(writer, id);
-            return new Call(id, writer.take(), text);
-        });
+    public Actor send(String text, RequestWriter request) {
+        world.send(Math.max(1, client), request, text);
         return this;
     }
 

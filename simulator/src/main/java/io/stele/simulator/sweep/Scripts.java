@@ -4,6 +4,7 @@ import static io.stele.simulator.sweep.Actor.bytes;
 import static io.stele.simulator.sweep.Actor.times;
 
 import io.stele.simulator.NodeSettings;
+import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
 import java.util.ArrayList;
@@ -150,16 +151,17 @@ public final class Scripts {
             commands.add(a -> a.put("t", 10 + number).await());
             commands.add(a -> a.send(
                             "txn with txn",
-                            (writer, id) -> writer.txn(id, 1, 3, 1)
+                            new RequestWriter()
+                                    .txn(1, 3, 1)
                                     .compare(bytes("t"), bytes(""), CompareTarget.VERSION, CompareResult.LESS, 4)
-                                    .put(0, bytes("t1"), new byte[300], 0, 0)
-                                    .delete(0, bytes("t2"), bytes(""), true)
-                                    .txn(0, 1, 2, 1)
+                                    .put(bytes("t1"), new byte[300], 0, 0)
+                                    .delete(bytes("t2"), bytes(""), true)
+                                    .txn(1, 2, 1)
                                     .compare(bytes("t3"), bytes(""), CompareTarget.CREATE, CompareResult.EQUAL, 0)
-                                    .put(0, bytes("t3"), new byte[100], 0, 0)
-                                    .put(0, bytes("t4"), new byte[100], 0, 0)
-                                    .delete(0, bytes("t3"), bytes("t5"), false)
-                                    .put(0, bytes("t2"), new byte[30], 0, 0))
+                                    .put(bytes("t3"), new byte[100], 0, 0)
+                                    .put(bytes("t4"), new byte[100], 0, 0)
+                                    .delete(bytes("t3"), bytes("t5"), false)
+                                    .put(bytes("t2"), new byte[30], 0, 0))
                     .await());
             commands.add(a -> a.idle(3));
         }
@@ -240,9 +242,10 @@ public final class Scripts {
                         a -> a.put("f", 10).revoke(7).grant(7).grant(7).await(),
                         a -> a.send(
                                         "ill-formed: txn",
-                                        (w, id) -> w.txn(id, 0, 2, 0)
-                                                .put(0, bytes("q"), new byte[3], 0, 0)
-                                                .put(0, bytes("q"), new byte[4], 0, 0))
+                                        new RequestWriter()
+                                                .txn(0, 2, 0)
+                                                .put(bytes("q"), new byte[3], 0, 0)
+                                                .put(bytes("q"), new byte[4], 0, 0))
                                 .await(),
                         times(6, (a, j) -> a.put("f" + j, 90)),
                         a -> a.await().idle(ROUNDS_FOR_CHECKPOINT)));

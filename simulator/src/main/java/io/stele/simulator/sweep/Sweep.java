@@ -1,7 +1,6 @@
 package io.stele.simulator.sweep;
 
 import io.stele.simulator.Decision;
-import io.stele.simulator.FullStateReads;
 import io.stele.simulator.Ports;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
@@ -11,7 +10,6 @@ import io.stele.simulator.World;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.SimCrash;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -93,11 +91,11 @@ public final class Sweep {
         for (Consumer<Actor> command : script.commands()) {
             attempt(world, point, done++, () -> command.accept(actor));
         }
-        attempt(world, point, done++, () -> world.verify(List.of(FullStateReads::ask)));
+        attempt(world, point, done++, () -> world.verify());
         attempt(world, point, done, () -> {
             world.kill();
             world.boot();
-            world.verify(List.of(FullStateReads::ask));
+            world.verify();
         });
     }
 
@@ -119,12 +117,12 @@ public final class Sweep {
             world.crashProcess(point.tearSeed() % 2 == 1, seed);
         }
         world.boot();
-        world.verify(List.of(FullStateReads::ask));
+        world.verify();
         if (point.tearSeed() % 2 == 1) {
             // A second power cut checks that recovery synced its own writes.
             world.powerCut(seed + 1);
             world.boot();
-            world.verify(List.of(FullStateReads::ask));
+            world.verify();
         }
     }
 }

@@ -2,15 +2,11 @@ package io.stele.simulator.workload;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestEncoder;
-import io.stele.transport.codec.AuthenticateRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PermissionType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.agrona.ExpandableArrayBuffer;
 
 /** Encodes logins and changes of users and roles. */
 public final class AuthRequests {
@@ -30,14 +26,9 @@ public final class AuthRequests {
     }
 
     public static Call login(long correlationId, String user, String password) {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        AuthenticateRequestEncoder e = new AuthenticateRequestEncoder();
-        e.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .correlationId(correlationId)
-                .name(user)
-                .password(password);
-        Call call = new Call(
-                correlationId, Arrays.copyOf(buffer.byteArray(), e.limit()), "log in as " + user + " with " + password);
+        Call call = new RequestWriter()
+                .authenticate(user, password)
+                .call(correlationId, "log in as " + user + " with " + password);
         call.identity = Identity.ANONYMOUS;
         return call;
     }
@@ -54,26 +45,15 @@ public final class AuthRequests {
             case 1 -> bytes("k00" + (first + 1));
             default -> new byte[] {0};
         };
-        byte[] hash = bytes(hashOf(password));
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        AuthChangeRequestEncoder e = new AuthChangeRequestEncoder();
-        e.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .correlationId(correlationId)
-                .change(change)
-                .permission(type);
-        e.putName(bytes(name), 0, name.length())
-                .putRole(bytes(role), 0, role.length())
-                .putPasswordHash(hash, 0, hash.length)
-                .putKey(key, 0, key.length)
-                .putRangeEnd(end, 0, end.length);
         String detail = switch (change) {
             case USER_ADD, USER_PASSWORD -> password;
             case USER_GRANT, USER_REVOKE -> role;
             case ROLE_GRANT, ROLE_REVOKE -> type + " from key " + first + " to " + Arrays.toString(end);
             default -> "";
         };
-        return new Call(
-                correlationId, Arrays.copyOf(buffer.byteArray(), e.limit()), change + " " + name + " " + detail);
+        return new RequestWriter()
+                .authChange(change, type, name, role, hashOf(password), key, end)
+                .call(correlationId, change + " " + name + " " + detail);
     }
 
     private static byte[] bytes(String text) {

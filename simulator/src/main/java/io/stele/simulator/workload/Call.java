@@ -1,5 +1,6 @@
 package io.stele.simulator.workload;
 
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
@@ -100,6 +101,11 @@ public final class Call {
                     CloseSessionRequestDecoder.TEMPLATE_ID -> true;
             default -> false;
         };
+    }
+
+    /** The error with which the reply begins; null if there is none. */
+    public String error() {
+        return CanonicalReply.errorText(frames.get(0));
     }
 
     @Override

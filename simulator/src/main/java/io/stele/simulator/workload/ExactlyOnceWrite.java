@@ -25,20 +25,20 @@ public record ExactlyOnceWrite(Kind kind, byte[] key, byte[] value, long version
     }
 
     /** The encoded request. Session 0 omits the sequence number. */
-    public byte[] request(long correlationId, long sessionId, long sequence) {
+    public RequestWriter request(long sessionId, long sequence) {
         RequestWriter writer = new RequestWriter();
         switch (kind) {
-            case SET -> writer.put(correlationId, key, value, 0, 0);
-            case PUT -> writer.put(correlationId, key, value, 0, RequestWriter.PREVIOUS);
+            case SET -> writer.put(key, value, 0, 0);
+            case PUT -> writer.put(key, value, 0, RequestWriter.PREVIOUS);
             case ADVANCE -> {
                 byte[] none = RequestWriter.NO_BYTES;
-                writer.txn(correlationId, 1, 1, 1);
+                writer.txn(1, 1, 1);
                 writer.compare(key, none, CompareTarget.VERSION, CompareResult.EQUAL, versionBefore);
-                writer.put(0, key, value, 0, 0).get(0, key);
+                writer.put(key, value, 0, 0).get(key);
             }
-            case REMOVE -> writer.delete(correlationId, key, RequestWriter.NO_BYTES, true);
+            case REMOVE -> writer.delete(key, RequestWriter.NO_BYTES, true);
         }
-        return writer.numbered(sessionId, sequence).take();
+        return writer.numbered(sessionId, sequence);
     }
 
     @Override

@@ -3,8 +3,6 @@ package io.stele.simulator.workload;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.simulator.check.SimLabels;
-import io.stele.transport.codec.IndexCreateRequestEncoder;
-import io.stele.transport.codec.IndexDropRequestEncoder;
 import io.stele.transport.codec.LabelFormat;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.SelectRequestEncoder;
@@ -23,30 +21,17 @@ final class IndexRequests {
     private IndexRequests() {}
 
     static Call next(long correlationId, SplittableRandom random, long pastRevision, int keyCount) {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        MessageHeaderEncoder header = new MessageHeaderEncoder();
         String name = "index" + random.nextInt(NAME_COUNT);
         int choice = random.nextInt(40);
         if (choice == 0) {
-            int length = new IndexDropRequestEncoder()
-                    .wrapAndApplyHeader(buffer, 0, header)
-                    .correlationId(correlationId)
-                    .name(name)
-                    .limit();
-            return new Call(correlationId, Arrays.copyOf(buffer.byteArray(), length), "drop " + name);
+            return new RequestWriter().dropIndex(name).call(correlationId, "drop " + name);
         }
         if (choice <= 6) {
             byte[] prefix = PREFIXES.get(random.nextInt(PREFIXES.size())).getBytes(US_ASCII);
-            int length = new IndexCreateRequestEncoder()
-                    .wrapAndApplyHeader(buffer, 0, header)
-                    .correlationId(correlationId)
-                    .format(LabelFormat.JSON)
-                    .name(name)
-                    .putPrefix(prefix, 0, prefix.length)
-                    .labelsPointer(SimLabels.POINTER)
-                    .limit();
             String text = "create " + name + " of '" + Workload.name(prefix) + "'";
-            return new Call(correlationId, Arrays.copyOf(buffer.byteArray(), length), text);
+            return new RequestWriter()
+                    .createIndex(name, prefix, LabelFormat.JSON, SimLabels.POINTER)
+                    .call(correlationId, text);
         }
         return select(correlationId, random, random.nextBoolean() ? 0 : pastRevision, keyCount);
     }

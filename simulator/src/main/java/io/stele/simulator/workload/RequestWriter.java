@@ -1,8 +1,12 @@
 package io.stele.simulator.workload;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.stele.transport.RequestEncoder;
+import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
+import io.stele.transport.codec.PermissionType;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Encodes requests as a sequence of native protocol messages. */
@@ -31,21 +35,24 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
     }
 
     /** Returns the encoded bytes and resets the writer. */
-    public byte[] take() {
+    public byte[] take(long correlationId) {
+        setCorrelationId(0, correlationId);
         byte[] bytes = copy();
         limit = 0;
         return bytes;
     }
-
-    public RequestWriter put(long correlationId, byte[] key, byte[] value, long lease, int options) {
-        int at = limit;
-        appendPut(lease, (options & PREVIOUS) != 0, (options & IGNORE_VALUE) != 0, (options & IGNORE_LEASE) != 0);
-        append(key, value);
-        return identified(at, correlationId);
+    /** Likewise, as a call with this description. */
+    public Call call(long correlationId, String text) {
+        return new Call(correlationId, take(correlationId), text);
     }
 
-    RequestWriter range(long correlationId, byte[] key, byte[] end, RangeShape shape) {
-        int at = limit;
+    public RequestWriter put(byte[] key, byte[] value, long lease, int options) {
+        appendPut(lease, (options & PREVIOUS) != 0, (options & IGNORE_VALUE) != 0, (options & IGNORE_LEASE) != 0);
+        append(key, value);
+        return this;
+    }
+
+    RequestWriter range(byte[] key, byte[] end, RangeShape shape) {
         int bits = shape.options;
         appendRange(
                         shape.revision,
@@ -60,39 +67,37 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
                 .sortOrder(shape.order)
                 .sortTarget(shape.target);
         append(key, end);
-        return identified(at, correlationId);
+        return this;
     }
 
     /** All keys, as they were at a revision; 0: now. */
-    public RequestWriter everything(long correlationId, long revision) {
+    public RequestWriter everything(long revision) {
         RangeShape shape = new RangeShape();
         shape.revision = revision;
         byte[] zero = {0};
-        return range(correlationId, zero, zero, shape);
+        return range(zero, zero, shape);
     }
 
     /** Some keys, as they are now. */
-    public RequestWriter between(long correlationId, byte[] key, byte[] end) {
-        return range(correlationId, key, end, new RangeShape());
+    public RequestWriter between(byte[] key, byte[] end) {
+        return range(key, end, new RangeShape());
     }
 
     /** One key, as it is now. */
-    public RequestWriter get(long correlationId, byte[] key) {
-        return range(correlationId, key, NO_BYTES, new RangeShape());
+    public RequestWriter get(byte[] key) {
+        return range(key, NO_BYTES, new RangeShape());
     }
 
-    public RequestWriter delete(long correlationId, byte[] key, byte[] end, boolean previous) {
-        int at = limit;
+    public RequestWriter delete(byte[] key, byte[] end, boolean previous) {
         appendDelete(previous);
         append(key, end);
-        return identified(at, correlationId);
+        return this;
     }
 
     /** Begins a transaction. Its comparisons and operations follow. */
-    public RequestWriter txn(long correlationId, int compareCount, int successCount, int failureCount) {
-        int at = limit;
+    public RequestWriter txn(int compareCount, int successCount, int failureCount) {
         appendTxn(compareCount, successCount, failureCount);
-        return identified(at, correlationId);
+        return this;
     }
 
     public RequestWriter compare(byte[] key, byte[] end, CompareTarget target, CompareResult result, long number) {
@@ -107,42 +112,6 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
         return this;
     }
 
-    public RequestWriter compact(long correlationId, long revision, boolean physical) {
-        return compact(revision, physical).identified(0, correlationId);
-    }
-
-    public RequestWriter grant(long correlationId, long leaseId, long ttl) {
-        return leaseGrant(leaseId, ttl).identified(0, correlationId);
-    }
-
-    public RequestWriter revoke(long correlationId, long leaseId) {
-        return leaseRevoke(leaseId).identified(0, correlationId);
-    }
-
-    public RequestWriter timeToLive(long correlationId, long leaseId, boolean keys) {
-        return leaseTimeToLive(leaseId, keys).identified(0, correlationId);
-    }
-
-    public RequestWriter keepAlive(long correlationId, long leaseId) {
-        return leaseKeepAlive(leaseId).identified(0, correlationId);
-    }
-
-    public RequestWriter leases(long correlationId) {
-        return leases().identified(0, correlationId);
-    }
-
-    public RequestWriter status(long correlationId) {
-        return status().identified(0, correlationId);
-    }
-
-    public RequestWriter openSession(long correlationId, long nonce) {
-        return openSession(nonce).identified(0, correlationId);
-    }
-
-    public RequestWriter closeSession(long correlationId, long sessionId) {
-        return closeSession(sessionId).identified(0, correlationId);
-    }
-
     /** Sets the session and sequence number of the first message.  */
     public RequestWriter numbered(long sessionId, long sequence) {
         setSequence(sessionId, sequence);
@@ -154,8 +123,25 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
         return this;
     }
 
-    private RequestWriter identified(int offset, long correlationId) {
-        setCorrelationId(offset, correlationId);
+    /** Creates a watch, or resumes it at a later revision. */
+    public RequestWriter watch(WatchSpec spec, long wantedId, long startRevision) {
+        beginWatch(wantedId, startRevision, spec.selector() != null)
+                .previous(spec.previous())
+                .progressNotify(spec.progressNotify())
+                .noPut(spec.noPut())
+                .noDelete(spec.noDelete())
+                .requireLeader(spec.requireLeader());
+        append(spec.key(), spec.end());
+        if (spec.selector() != null) {
+            append(spec.selector().getBytes(US_ASCII), 0, spec.selector().length());
+        }
+        return this;
+    }
+
+    RequestWriter authChange(
+            AuthChange change, PermissionType type, String name, String role, String hash, byte[] key, byte[] end) {
+        beginAuthChange(change, type, false, name, role, hash);
+        append(key, end);
         return this;
     }
 }

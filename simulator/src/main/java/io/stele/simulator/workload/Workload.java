@@ -35,57 +35,45 @@ public final class Workload {
             return IndexRequests.next(correlationId, random, pastRevision(), options.keyCount);
         }
         text = new StringBuilder();
-        Kind kind = kind();
-        write(kind, correlationId);
-        return new Call(correlationId, writer.take(), text.toString());
+        write(options.kind(random));
+        return writer.call(correlationId, text.toString());
     }
 
-    private Kind kind() {
-        int at = random.nextInt(Math.max(1, options.weightSum()));
-        for (Kind kind : Kind.values()) {
-            at -= options.weight(kind);
-            if (at < 0) {
-                return kind;
-            }
-        }
-        return Kind.PUT;
-    }
-
-    private void write(Kind kind, long correlationId) {
+    private void write(Kind kind) {
         switch (kind) {
-            case PUT -> put(correlationId, key());
-            case GET -> get(correlationId);
-            case RANGE -> range(correlationId);
-            case DELETE -> delete(correlationId, random.nextInt(4) == 0);
-            case TXN -> txn(correlationId, 1);
-            case COMPACT -> compact(correlationId);
-            case LEASE -> lease(correlationId);
+            case PUT -> put(key());
+            case GET -> get();
+            case RANGE -> range();
+            case DELETE -> delete(random.nextInt(4) == 0);
+            case TXN -> txn(1);
+            case COMPACT -> compact();
+            case LEASE -> lease();
             case STATUS -> {
                 text.append("status");
-                writer.status(correlationId);
+                writer.status();
             }
-            case ILL_FORMED -> illFormed(correlationId);
+            case ILL_FORMED -> illFormed();
         }
     }
 
-    private void put(long correlationId, byte[] key) {
+    private void put(byte[] key) {
         int choice = random.nextInt(16);
         long lease = options.weight(Kind.LEASE) > 0 && random.nextInt(3) == 0 ? leaseId() : 0;
         int flags = random.nextInt(4) == 0 ? RequestWriter.PREVIOUS : 0;
         if (choice == 0) {
             log("put", key, "keeping its value");
-            writer.put(correlationId, key, RequestWriter.NO_BYTES, lease, flags | RequestWriter.IGNORE_VALUE);
+            writer.put(key, RequestWriter.NO_BYTES, lease, flags | RequestWriter.IGNORE_VALUE);
         } else if (choice == 1) {
             log("put", key, "keeping its lease");
-            writer.put(correlationId, key, value(), 0, flags | RequestWriter.IGNORE_LEASE);
+            writer.put(key, value(), 0, flags | RequestWriter.IGNORE_LEASE);
         } else {
             byte[] value = value();
             log("put", key, value.length + " B" + (lease == 0 ? "" : " lease " + lease));
-            writer.put(correlationId, key, value, lease, flags);
+            writer.put(key, value, lease, flags);
         }
     }
 
-    private void get(long correlationId) {
+    private void get() {
         RangeShape shape = new RangeShape();
         if (random.nextInt(6) == 0) {
             shape.options = RequestWriter.SERIALIZABLE;
@@ -95,15 +83,15 @@ public final class Workload {
         }
         byte[] key = key();
         log("get", key, shape.revision == 0 ? "" : "at revision " + shape.revision);
-        writer.range(correlationId, key, RequestWriter.NO_BYTES, shape);
+        writer.range(key, RequestWriter.NO_BYTES, shape);
     }
 
-    private void range(long correlationId) {
+    private void range() {
         byte[] from = key();
         byte[] to = rangeEnd(from);
         RangeShape shape = shape();
         log("range", from, "to " + name(to) + " revision " + shape.revision + " limit " + shape.pairLimit);
-        writer.range(correlationId, from, to, shape);
+        writer.range(from, to, shape);
     }
 
     private RangeShape shape() {
@@ -130,57 +118,52 @@ public final class Workload {
         return shape;
     }
 
-    private void delete(long correlationId, boolean many) {
+    private void delete(boolean many) {
         byte[] key = key();
         byte[] end = many ? spare(rangeEnd(key)) : RequestWriter.NO_BYTES;
         log("delete", key, many ? "to " + name(end) : "");
-        writer.delete(correlationId, key, end, random.nextInt(3) == 0);
+        writer.delete(key, end, random.nextInt(3) == 0);
     }
 
-    private void compact(long correlationId) {
+    private void compact() {
         long target = Math.max(1, revision - random.nextInt(1 + (int) Math.min(revision, 20)) + random.nextInt(3) - 1);
         text.append("compact ").append(target);
-        writer.compact(correlationId, target, random.nextBoolean());
+        writer.compact(target, random.nextBoolean());
     }
 
-    private void lease(long correlationId) {
+    private void lease() {
         long id = leaseId();
         switch (random.nextInt(5)) {
             case 0, 1 -> {
                 text.append("grant lease ").append(id);
-                writer.grant(correlationId, id, 1000 + random.nextInt(1000));
+                writer.leaseGrant(id, 1000 + random.nextInt(1000));
             }
             case 2 -> {
                 text.append("revoke lease ").append(id);
-                writer.revoke(correlationId, id);
+                writer.leaseRevoke(id);
             }
             case 3 -> {
                 text.append("time to live of lease ").append(id);
-                writer.timeToLive(correlationId, id, random.nextBoolean());
+                writer.leaseTimeToLive(id, random.nextBoolean());
             }
             default -> {
                 text.append("list leases");
-                writer.leases(correlationId);
+                writer.leases();
             }
         }
     }
 
     /** Each operation of a transaction uses its own keys, so that most transactions pass the duplicate-key rule. */
-    private void txn(long correlationId, int depth) {
+    private void txn(int depth) {
         int compares = random.nextInt(TXN_PARTS_MAX);
         int successes = random.nextInt(TXN_PARTS_MAX);
         int failures = random.nextInt(TXN_PARTS_MAX);
         if (depth == 1) {
-            text.append("txn ")
-                    .append(compares)
-                    .append('/')
-                    .append(successes)
-                    .append('/')
-                    .append(failures);
+            text.append("txn " + compares + "/" + successes + "/" + failures);
         } else {
             text.append(" with txn");
         }
-        writer.txn(correlationId, compares, successes, failures);
+        writer.txn(compares, successes, failures);
         for (int i = 0; i < compares; i++) {
             compare();
         }
@@ -190,33 +173,18 @@ public final class Workload {
     }
 
     private void operation(int depth) {
-        StringBuilder outer = text;
-        switch (random.nextInt(10)) {
-            case 0, 1, 2, 3, 4 -> {
-                text = new StringBuilder();
-                put(0, key());
-                text = outer;
-            }
-            case 5, 6 -> {
-                text = new StringBuilder();
-                delete(0, random.nextInt(4) == 0);
-                text = outer;
-            }
-            case 7, 8 -> {
-                text = new StringBuilder();
-                range(0);
-                text = outer;
-            }
-            default -> {
-                if (depth < TXN_DEPTH) {
-                    txn(0, depth + 1);
-                } else {
-                    text = new StringBuilder();
-                    put(0, key());
-                    text = outer;
-                }
-            }
+        int choice = random.nextInt(10);
+        if (choice == 9 && depth < TXN_DEPTH) {
+            txn(depth + 1);
+            return;
         }
+        int textLength = text.length();
+        switch (choice) {
+            case 5, 6 -> delete(random.nextInt(4) == 0);
+            case 7, 8 -> range();
+            default -> put(key());
+        }
+        text.setLength(textLength); // a transaction's description leaves out its operations
     }
 
     private void compare() {
@@ -232,43 +200,43 @@ public final class Workload {
         }
     }
 
-    private void illFormed(long correlationId) {
+    private void illFormed() {
         text.append("ill-formed: ");
         byte[] none = RequestWriter.NO_BYTES;
         switch (random.nextInt(8)) {
             case 0 -> {
                 text.append("put without key");
-                writer.put(correlationId, none, value(), 0, 0);
+                writer.put(none, value(), 0, 0);
             }
             case 1 -> {
                 text.append("put with a value and ignore_value");
-                writer.put(correlationId, key(), new byte[] {1}, 0, RequestWriter.IGNORE_VALUE);
+                writer.put(key(), new byte[] {1}, 0, RequestWriter.IGNORE_VALUE);
             }
             case 2 -> {
                 text.append("put with a lease and ignore_lease");
-                writer.put(correlationId, key(), value(), 7, RequestWriter.IGNORE_LEASE);
+                writer.put(key(), value(), 7, RequestWriter.IGNORE_LEASE);
             }
             case 3 -> {
                 text.append("put with an unknown lease");
-                writer.put(correlationId, key(), value(), MISSING_LEASE, 0);
+                writer.put(key(), value(), MISSING_LEASE, 0);
             }
             case 4 -> {
                 text.append("range without key");
-                writer.range(correlationId, none, none, new RangeShape());
+                writer.range(none, none, new RangeShape());
             }
             case 5 -> {
                 text.append("delete without key");
-                writer.delete(correlationId, none, none, false);
+                writer.delete(none, none, false);
             }
             case 6 -> {
                 text.append("txn that puts a key twice");
                 byte[] key = key();
-                writer.txn(correlationId, 0, 2, 0);
-                writer.put(0, key, value(), 0, 0).put(0, key, value(), 0, 0);
+                writer.txn(0, 2, 0);
+                writer.put(key, value(), 0, 0).put(key, value(), 0, 0);
             }
             default -> {
                 text.append("txn with an empty operation");
-                writer.txn(correlationId, 0, 1, 0).noOperation();
+                writer.txn(0, 1, 0).noOperation();
             }
         }
     }

@@ -36,8 +36,6 @@ public final class WorkloadOptions {
     /** Whether values have labels, and clients create, query and drop label indexes. */
     public boolean hasIndexes;
 
-    public WorkloadOptions() {}
-
     public static WorkloadOptions draw(SplittableRandom random) {
         WorkloadOptions options = new WorkloadOptions();
         for (Kind kind : Kind.values()) {
@@ -67,11 +65,7 @@ public final class WorkloadOptions {
         return this;
     }
 
-    int weightSum() {
-        int sum = 0;
-        for (int weight : weights.values()) {
-            sum += weight;
-        }
-        return sum;
+    Kind kind(SplittableRandom random) {
+        return Prng.weighted(weights, random::nextInt);
     }
 }

@@ -15,13 +15,9 @@ import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.codec.MemberChangeRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.MoveLeaderRequestEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -72,8 +68,6 @@ class PlannedTransferTest {
         private final SplittableRandom random;
         private final List<ClusterClient> clients = new ArrayList<>();
         private final List<Call> calls = new ArrayList<>();
-        private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
         /** A removed member applies nothing more, so it can forward writes but cannot serve reads. */
         private SimMember removed;
@@ -96,7 +90,7 @@ class PlannedTransferTest {
 
             switch (cause) {
                 case SHUTDOWN -> shutDown(leader);
-                case MOVE_LEADER -> ask(leader, moveLeader(follower));
+                case MOVE_LEADER -> ask(leader, new RequestWriter().moveLeader(follower.memberId()));
                 case REMOVAL_VIA_LEADER -> ask(leader, remove(leader));
                 case REMOVAL_VIA_FOLLOWER -> ask(follower, remove(leader));
             }
@@ -112,7 +106,7 @@ class PlannedTransferTest {
             assertTrue(calls.size() >= CALLS_MIN, "calls: " + calls.size());
             for (Call call : calls) {
                 assertEquals(Call.Outcome.ANSWERED, call.outcome, call.toString());
-                assertNull(CanonicalReply.errorText(call.frames.get(0)), call.toString());
+                assertNull(call.error(), call.toString());
             }
             world.answers.checkHistories();
         }
@@ -120,10 +114,7 @@ class PlannedTransferTest {
         private void start() {
             world.isFaultPhaseOver = true;
             world.networkFaults.clear();
-            world.clients.forEach(ClusterClient::stop);
-            world.watchers.forEach(WatchClient::settle);
-            world.holders.forEach(LeaseClient::settle);
-            world.writers.forEach(ExactlyOnceClient::settle);
+            world.settleClients();
             world.members.forEach(SimMember::boot);
             world.runUntil(
                     "readiness",
@@ -133,8 +124,7 @@ class PlannedTransferTest {
             world.runTo(
                     world.time.nanoTime() + 6 * SimTime.SECOND_NS); // the strict reconfiguration check waits for 5 s
             for (SimMember member : world.members) {
-                ClusterClient client = new ClusterClient(world, 100 + member.number);
-                client.stop();
+                ClusterClient client = ClusterClient.passive(world, 100 + member.number);
                 client.connect(member);
                 clients.add(client);
             }
@@ -150,14 +140,9 @@ class PlannedTransferTest {
                     byte[] value = new byte[random.nextInt(600)];
                     random.nextBytes(value);
                     boolean reads = client.member() != removed && random.nextInt(4) == 0;
-                    calls.add(client.send(id -> reads
-                            ? new Call(id, new RequestWriter().get(id, key).take(), "get at " + client.member())
-                            : new Call(
-                                    id,
-                                    new RequestWriter()
-                                            .put(id, key, value, 0, 0)
-                                            .take(),
-                                    "put at " + client.member())));
+                    RequestWriter request =
+                            reads ? new RequestWriter().get(key) : new RequestWriter().put(key, value, 0, 0);
+                    calls.add(client.send(request, (reads ? "get at " : "put at ") + client.member()));
                 }
                 world.runTo(world.time.nanoTime() + ClusterOptions.around(random, SimTime.MS_NS / 2));
             }
@@ -189,21 +174,13 @@ class PlannedTransferTest {
             leader.close();
         }
 
-        private int moveLeader(SimMember target) {
-            MoveLeaderRequestEncoder request = new MoveLeaderRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-            return request.correlationId(1L << 50).targetId(target.memberId()).limit();
+        private RequestWriter remove(SimMember member) {
+            return new RequestWriter().memberChange(MemberRequests.REMOVE, member.memberId(), List.of(), List.of());
         }
 
-        private int remove(SimMember member) {
-            MemberChangeRequestEncoder request = new MemberChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-            request.correlationId(1L << 50).memberId(member.memberId()).operation((short) MemberRequests.REMOVE);
-            return request.name("").peerUrls("").clientUrls("").limit();
-        }
-
-        private void ask(SimMember member, int length) {
+        private void ask(SimMember member, RequestWriter request) {
             SimClient connection = member.connect();
-            connection.send(buffer, 0, length);
-            member.wake(world.time.nanoTime());
+            member.send(connection, request.take(1L << 50));
             long deadlineNs = world.time.nanoTime() + TIMEOUT_NS;
             byte[] reply = null;
             while (reply == null && world.time.nanoTime() < deadlineNs) {

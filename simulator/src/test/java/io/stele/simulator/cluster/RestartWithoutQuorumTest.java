@@ -70,12 +70,8 @@ class RestartWithoutQuorumTest {
         random = world.prng.stream(Decision.AUTH, 0, 0);
         world.isFaultPhaseOver = true;
         world.networkFaults.clear();
-        world.clients.forEach(ClusterClient::stop);
-        world.watchers.forEach(WatchClient::settle);
-        world.holders.forEach(LeaseClient::settle);
-        world.writers.forEach(ExactlyOnceClient::settle);
-        admin = new ClusterClient(world, 100);
-        admin.stop();
+        world.settleClients();
+        admin = ClusterClient.passive(world, 100);
         bootAll();
         if (world.members.stream().anyMatch(member -> member.build().reportedLevel < FeatureLevel.AUTH)) {
             return false;
@@ -118,7 +114,7 @@ class RestartWithoutQuorumTest {
             case 2 -> change(AuthChange.USER_REVOKE, USER, ROLE);
             default -> change(AuthChange.ROLE_DELETE, ROLE, "");
         };
-        assertNull(CanonicalReply.errorText(last.frames.get(0)), last.toString());
+        assertNull(last.error(), last.toString());
         pass(List.of(0L, SimTime.MS_NS, 7 * SimTime.SECOND_NS).get(random.nextInt(3)));
         List<SimMember> bound = world.members.stream()
                 .filter(member -> member == admin.member() || member.applied() >= last.logIndex)
@@ -137,16 +133,14 @@ class RestartWithoutQuorumTest {
     }
 
     private void read(SimMember member, String user, byte[] key, Call change) {
-        byte[] get = new RequestWriter().get(world.nextCorrelationId(), key).take();
-        UnsafeBuffer request = new UnsafeBuffer(get);
+        byte[] get = new RequestWriter().get(key).take(world.nextCorrelationId());
         new RangeRequestEncoder()
-                .wrap(request, MessageHeaderEncoder.ENCODED_LENGTH)
+                .wrap(new UnsafeBuffer(get), MessageHeaderEncoder.ENCODED_LENGTH)
                 .flags()
                 .serializable(true);
         SimClient connection =
                 member.connect().caller(Identity.certificate(user).caller());
-        connection.send(request, 0, get.length);
-        member.wake(world.time.nanoTime());
+        member.send(connection, get);
         List<byte[]> replies = new ArrayList<>();
         world.runUntil("a reply", TIMEOUT_NS, () -> {
             Optional.ofNullable(connection.receive()).ifPresent(replies::add);

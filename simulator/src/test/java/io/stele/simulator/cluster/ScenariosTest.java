@@ -6,7 +6,6 @@ import io.stele.consensus.Role;
 import io.stele.server.node.Node;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
-import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.sim.DiskFault;
 import java.util.function.BooleanSupplier;
@@ -48,15 +47,9 @@ class ScenariosTest {
                     world.members.stream()
                             .filter(member -> member != first)
                             .forEach(member -> world.networkFaults.cutBothWays(first, member));
-                    ClusterClient client = new ClusterClient(world, 200);
-                    client.stop();
+                    ClusterClient client = ClusterClient.passive(world, 200);
                     client.connect(first);
-                    client.send(id -> new Call(
-                            id,
-                            new RequestWriter()
-                                    .put(id, new byte[] {'k'}, new byte[1], 0, 0)
-                                    .take(),
-                            "uncommitted put"));
+                    client.send(new RequestWriter().put(new byte[] {'k'}, new byte[1], 0, 0), "uncommitted put");
                     long newTerm = awaitLeader(world, term).node().raft().term();
                     client.cut();
                     world.networkFaults.calm();

@@ -180,7 +180,7 @@ public final class AccessCheck {
 
     /** A user may see a change only with read permission at its revision, or at a later index before the delivery. */
     public void onEvent(String user, byte[] key, long revision, long memberApplied) {
-        byte[] get = new RequestWriter().get(0, key).take();
+        byte[] get = new RequestWriter().get(key).take(0);
         if (!any(changeByRevision.lowerEntry(revision).getValue(), memberApplied, model -> model.allows(user, get))) {
             throw new Violation("access", user + " watched revision " + revision + " without permission");
         }

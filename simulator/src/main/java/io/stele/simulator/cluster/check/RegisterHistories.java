@@ -29,7 +29,7 @@ public final class RegisterHistories {
         SingleKey seen = SingleKey.of(call.request);
         boolean isAnswered = call.outcome == Call.Outcome.ANSWERED;
         // Whether the error means that the request changed nothing.
-        boolean isRefused = call.hasNoEffect || (isAnswered && CanonicalReply.errorText(call.frames.get(0)) != null);
+        boolean isRefused = call.hasNoEffect || (isAnswered && call.error() != null);
         if (isRefused) {
             return;
         }

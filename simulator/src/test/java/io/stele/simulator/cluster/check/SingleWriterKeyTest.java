@@ -27,20 +27,20 @@ class SingleWriterKeyTest {
     }
 
     private void openSession() {
-        apply(new RequestWriter().openSession(1, 2).take());
+        apply(new RequestWriter().openSession(2).take(1));
         assertTrue(model.nameSession(entry, SESSION));
     }
 
     private void begin() {
         openSession();
         write(Kind.SET, new byte[] {1});
-        key.onRead(model.read(new RequestWriter().get(1, key.key()).take()));
+        key.onRead(model.read(new RequestWriter().get(key.key()).take(1)));
         assertTrue(key.isKnown());
     }
 
     private ExactlyOnceWrite write(Kind kind, byte[] value) {
         ExactlyOnceWrite write = key.write(kind, value);
-        key.onDone(write, apply(write.request(1, SESSION, ++sequence)));
+        key.onDone(write, apply(write.request(SESSION, ++sequence).take(1)));
         return write;
     }
 
@@ -49,7 +49,7 @@ class SingleWriterKeyTest {
         begin();
         for (Kind kind : new Kind[] {Kind.PUT, Kind.ADVANCE, Kind.REMOVE, Kind.PUT}) {
             ExactlyOnceWrite write = write(kind, kind == Kind.REMOVE ? null : new byte[] {2});
-            apply(write.request(2, SESSION, sequence));
+            apply(write.request(SESSION, sequence).take(2));
         }
         write(Kind.PUT, new byte[] {3});
     }
@@ -58,7 +58,7 @@ class SingleWriterKeyTest {
     void shouldFindAPutThatWasAppliedTwice() {
         begin();
         ExactlyOnceWrite write = write(Kind.PUT, new byte[] {2});
-        apply(write.request(2, 0, 0));
+        apply(write.request(0, 0).take(2));
         Violation violation = assertThrows(Violation.class, () -> write(Kind.PUT, new byte[] {3}));
         assertEquals("exactly once", violation.check());
     }
@@ -78,14 +78,14 @@ class SingleWriterKeyTest {
         assertTrue(key.isUnknown());
         write(Kind.SET, new byte[] {5});
         assertFalse(key.isKnown());
-        key.onRead(model.read(new RequestWriter().get(1, key.key()).take()));
+        key.onRead(model.read(new RequestWriter().get(key.key()).take(1)));
         write(Kind.REMOVE, null);
     }
 
     @Test
     void shouldRememberSessionsByTheirIds() {
         openSession();
-        apply(new RequestWriter().openSession(2, 2).take());
+        apply(new RequestWriter().openSession(2).take(2));
         assertFalse(model.nameSession(entry, SESSION), "the id of another session");
         assertTrue(model.nameSession(entry, SESSION + 1));
         assertFalse(model.nameSession(entry, SESSION + 2), "a second id");
