@@ -1,10 +1,14 @@
 package io.stele.simulator.check;
 
+import static io.stele.simulator.check.Messages.bytes;
+import static io.stele.simulator.check.Messages.decode;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
 import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.ErrorReplyEncoder;
@@ -22,6 +26,7 @@ import io.stele.transport.codec.TxnReplyDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -76,7 +81,7 @@ public final class CanonicalReply {
         forgetTime(root);
         forgetSessionId(root);
         forgetDetail(root);
-        if (templateId(root) == IndexReplyDecoder.TEMPLATE_ID) {
+        if (RequestFrame.templateId(root, 0) == IndexReplyDecoder.TEMPLATE_ID) {
             length = 0;
         }
         byte[] whole = new byte[root.capacity() + length];
@@ -115,7 +120,7 @@ public final class CanonicalReply {
     }
 
     private static void forgetTime(UnsafeBuffer root) {
-        if (templateId(root) == LeaseTimeToLiveReplyDecoder.TEMPLATE_ID) {
+        if (RequestFrame.templateId(root, 0) == LeaseTimeToLiveReplyDecoder.TEMPLATE_ID) {
             int at = BODY + LeaseTimeToLiveReplyDecoder.ttlEncodingOffset();
             if (root.getLong(at, LITTLE_ENDIAN) >= 0) {
                 root.putLong(at, 1, LITTLE_ENDIAN);
@@ -124,7 +129,7 @@ public final class CanonicalReply {
     }
 
     private static void forgetSessionId(UnsafeBuffer root) {
-        if (templateId(root) == OpenSessionReplyDecoder.TEMPLATE_ID) {
+        if (RequestFrame.templateId(root, 0) == OpenSessionReplyDecoder.TEMPLATE_ID) {
             root.putLong(BODY + OpenSessionReplyDecoder.sessionIdEncodingOffset(), 0);
         }
     }
@@ -132,15 +137,20 @@ public final class CanonicalReply {
     /** The ID of the opened session; 0 if the reply has none. */
     public static long openedSession(byte[] frame) {
         UnsafeBuffer buffer = new UnsafeBuffer(frame);
-        return templateId(buffer) == OpenSessionReplyDecoder.TEMPLATE_ID
+        return RequestFrame.templateId(buffer, 0) == OpenSessionReplyDecoder.TEMPLATE_ID
                 ? buffer.getLong(BODY + OpenSessionReplyDecoder.sessionIdEncodingOffset(), LITTLE_ENDIAN)
                 : 0;
+    }
+
+    /** The token in the reply to a successful login. */
+    public static String token(byte[] frame) {
+        return decode(frame, new AuthenticateReplyDecoder()::wrapAndApplyHeader).token();
     }
 
     /** The leader lists leases by their expiry time. This sorts them by ID instead. */
     private static void forgetOrderOfEnds(byte[] answer) {
         UnsafeBuffer buffer = new UnsafeBuffer(answer);
-        if (templateId(buffer) != LeaseLeasesReplyDecoder.TEMPLATE_ID) {
+        if (RequestFrame.templateId(buffer, 0) != LeaseLeasesReplyDecoder.TEMPLATE_ID) {
             return;
         }
         MessageSequence sequence = new MessageSequence().wrap(buffer, 0, answer.length);
@@ -179,19 +189,15 @@ public final class CanonicalReply {
 
     /** The text of an error reply; null for any other reply. */
     public static String errorText(byte[] answer) {
-        UnsafeBuffer buffer = new UnsafeBuffer(answer);
-        if (templateId(buffer) != ErrorReplyDecoder.TEMPLATE_ID) {
-            return null;
-        }
-        ErrorReplyDecoder error = new ErrorReplyDecoder();
-        error.wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
-        return error.text();
+        boolean isError = Messages.templateId(answer) == ErrorReplyDecoder.TEMPLATE_ID;
+        return isError
+                ? decode(answer, new ErrorReplyDecoder()::wrapAndApplyHeader).text()
+                : null;
     }
 
     /** Whether an error says that the request had no effect and never will. */
     public static boolean saysNoEffect(byte[] frame) {
-        ErrorReplyDecoder error = new ErrorReplyDecoder();
-        error.wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderDecoder());
+        var error = decode(frame, new ErrorReplyDecoder()::wrapAndApplyHeader);
         return error.flags().notApplied();
     }
 
@@ -202,48 +208,31 @@ public final class CanonicalReply {
 
     public static boolean isTxnThatSucceeded(byte[] answer) {
         UnsafeBuffer buffer = new UnsafeBuffer(answer);
-        return templateId(buffer) == TxnReplyDecoder.TEMPLATE_ID && (buffer.getByte(FLAGS) & 4) != 0;
+        return RequestFrame.templateId(buffer, 0) == TxnReplyDecoder.TEMPLATE_ID && (buffer.getByte(FLAGS) & 4) != 0;
     }
 
     /** A readable form, with one message per line. */
     public static String text(byte[] answer) {
         StringBuilder text = new StringBuilder();
-        UnsafeBuffer buffer = new UnsafeBuffer(answer);
-        MessageSequence sequence = new MessageSequence().wrap(buffer, 0, answer.length);
-        while (sequence.next()) {
+        for (MessageSequence sequence = Messages.of(answer); sequence.next(); ) {
             text.append("\n    ").append(line(sequence));
         }
         return text.toString();
     }
 
     private static String line(MessageSequence m) {
-        switch (m.templateId()) {
-            case ErrorReplyDecoder.TEMPLATE_ID -> {
-                ErrorReplyDecoder d = new ErrorReplyDecoder();
-                return d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .toString();
-            }
-            case RangeReplyDecoder.TEMPLATE_ID -> {
-                RangeReplyDecoder d = new RangeReplyDecoder();
-                return d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .toString();
-            }
+        return switch (m.templateId()) {
+            case ErrorReplyDecoder.TEMPLATE_ID ->
+                decode(m, new ErrorReplyDecoder()::wrap).toString();
+            case RangeReplyDecoder.TEMPLATE_ID ->
+                decode(m, new RangeReplyDecoder()::wrap).toString();
             case KeyValueDecoder.TEMPLATE_ID -> {
-                KeyValueDecoder d = new KeyValueDecoder();
-                String pair = d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .toString();
-                return pair.length() > 200 ? pair.substring(0, 200) + "..." : pair;
+                String pair = decode(m, new KeyValueDecoder()::wrap).toString();
+                yield pair.length() > 200 ? pair.substring(0, 200) + "..." : pair;
             }
-            default -> {
-                byte[] bytes = new byte[m.messageLength()];
-                m.buffer().getBytes(m.messageOffset(), bytes);
-                return "message " + m.templateId() + " "
-                        + java.util.HexFormat.of().formatHex(bytes);
-            }
-        }
-    }
-
-    private static int templateId(UnsafeBuffer buffer) {
-        return buffer.getShort(MessageHeaderDecoder.templateIdEncodingOffset(), LITTLE_ENDIAN) & 0xFFFF;
+            default ->
+                "message " + m.templateId() + " "
+                        + HexFormat.of().formatHex(m.buffer().byteArray(), m.messageOffset(), m.position());
+        };
     }
 }

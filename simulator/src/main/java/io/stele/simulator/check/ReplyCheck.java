@@ -1,5 +1,7 @@
 package io.stele.simulator.check;
 
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.consensus.log.Entry;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
@@ -8,7 +10,6 @@ import io.stele.simulator.workload.Call;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.codec.LeaseLeasesRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -145,8 +146,7 @@ public final class ReplyCheck {
     }
 
     private static boolean isSerializableRange(Call call) {
-        RangeRequestDecoder range = new RangeRequestDecoder();
-        range.wrapAndApplyHeader(new UnsafeBuffer(call.request), 0, new MessageHeaderDecoder());
+        var range = decode(call.request, new RangeRequestDecoder()::wrapAndApplyHeader);
         return range.flags().serializable();
     }
 

@@ -1,8 +1,11 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
@@ -12,18 +15,14 @@ import io.stele.simulator.workload.Workload;
 import io.stele.simulator.workload.WorkloadOptions;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import io.stele.transport.ApiError;
-import io.stele.transport.RequestFrame;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.codec.AuthenticateReplyDecoder;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client without the root role. It reads, writes and watches by token, by certificate or anonymously, and carries its
@@ -103,11 +102,8 @@ final class AuthUser implements ConnectedClient {
     }
 
     private void onAnswered(Call call) {
-        byte[] frame = call.frames.get(0);
-        if (call.templateId == AuthenticateRequestDecoder.TEMPLATE_ID && CanonicalReply.errorText(frame) == null) {
-            String token = new AuthenticateReplyDecoder()
-                    .wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderDecoder())
-                    .token();
+        if (call.templateId == AuthenticateRequestDecoder.TEMPLATE_ID && call.error() == null) {
+            String token = CanonicalReply.token(call.frames.get(0));
             identity = new Identity(user, token, call.invokedAtIndex, world.prefix.lastIndex());
             client.cut(); // the token must work at once on any member
         }
@@ -131,14 +127,12 @@ final class AuthUser implements ConnectedClient {
     @Override
     public void onFrame(byte[] frame) {
         world.timeline.fold(frame);
-        UnsafeBuffer buffer = new UnsafeBuffer(frame);
-        int templateId = RequestFrame.templateId(buffer, 0);
+        int templateId = Messages.templateId(frame);
         if (templateId == WatchEventsDecoder.TEMPLATE_ID) {
             world.answers.access().onEvent(user, WATCHED_KEY, CanonicalReply.revision(frame), watched.applied());
         } else if (templateId != WatchCreatedReplyDecoder.TEMPLATE_ID) {
             if (templateId == WatchCanceledReplyDecoder.TEMPLATE_ID
-                    && new WatchCanceledReplyDecoder()
-                            .wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder())
+                    && decode(frame, new WatchCanceledReplyDecoder()::wrapAndApplyHeader)
                             .reason()
                             .contains(ApiError.PERMISSION_DENIED.text())) {
                 world.coverage.note(Sometimes.WATCH_ENDED_BY_REVOCATION);

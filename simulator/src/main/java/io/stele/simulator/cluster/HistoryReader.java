@@ -3,17 +3,16 @@ package io.stele.simulator.cluster;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.transport.ApiError;
-import io.stele.transport.MessageSequence;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads a member's whole history with one watch from the oldest revision, and checks the events. Starts again if the
@@ -79,12 +78,11 @@ final class HistoryReader implements ConnectedClient {
         var machine = member.node().machine();
         WatchCheck.MemberRevisions memberRevisions =
                 new WatchCheck.MemberRevisions(machine.revision(), machine.compactRevision());
-        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(frame), 0, frame.length);
-        m.next();
-        switch (m.templateId()) {
+        int templateId = Messages.templateId(frame);
+        switch (templateId) {
             case WatchCreatedReplyDecoder.TEMPLATE_ID -> check.onCreated(machine.revision(), memberRevisions);
             case WatchEventsDecoder.TEMPLATE_ID -> check.onEvents(WatchFrame.read(frame), memberRevisions);
-            default -> onEnd(m.templateId(), frame);
+            default -> onEnd(templateId, frame);
         }
     }
 

@@ -151,7 +151,7 @@ final class LeaseClient {
     }
 
     private void renew() {
-        check.onRenewalSent(leaseId);
+        check.onRenewalInFlight(leaseId);
         renewals.add(client.send(new RequestWriter().leaseKeepAlive(leaseId), "keep lease " + leaseId + " alive"));
     }
 

@@ -2,13 +2,12 @@ package io.stele.simulator.cluster;
 
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.check.Change;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.KeyValueDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client of etcd's lock recipe. It puts a key with its lease, and holds the lock when that key still exists and no
@@ -91,17 +90,9 @@ final class Locker {
         }
         boolean isThere = false;
         boolean isFirst = true;
-        byte[] answer = CanonicalReply.canonical(call.frames);
-        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
-        while (m.next()) {
-            if (m.templateId() == KeyValueDecoder.TEMPLATE_ID) {
-                KeyValueDecoder pair = new KeyValueDecoder();
-                pair.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-                isFirst &= pair.createRevision() >= token;
-                byte[] other = new byte[pair.keyLength()];
-                pair.getKey(other, 0, other.length);
-                isThere |= Arrays.equals(key, other) && pair.createRevision() == token;
-            }
+        for (Change pair : Messages.pairs(CanonicalReply.canonical(call.frames))) {
+            isFirst &= pair.createRevision() >= token;
+            isThere |= Arrays.equals(key, pair.key()) && pair.createRevision() == token;
         }
         if (!isThere && world.ports.lockersCheckTheirOwnKey()) {
             world.coverage.note(Sometimes.LOCK_LOST_WAITING);

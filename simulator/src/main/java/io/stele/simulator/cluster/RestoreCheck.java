@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.check.Messages.decode;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.backup.restore.Progress;
@@ -29,9 +30,7 @@ import io.stele.storage.wal.WalContext;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
-import io.stele.transport.codec.AuthenticateReplyDecoder;
 import io.stele.transport.codec.LeaseGrantReplyDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.ArrayList;
@@ -141,12 +140,8 @@ final class RestoreCheck {
     private Held serveNewClients() {
         Held held = new Held(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (int i = 0; i < CLIENTS; i++) {
-            long lease = new LeaseGrantReplyDecoder()
-                    .wrapAndApplyHeader(
-                            new UnsafeBuffer(
-                                    expect(null, Identity.ROOT, new RequestWriter().leaseGrant(0, TTL_SECONDS))),
-                            0,
-                            new MessageHeaderDecoder())
+            byte[] granted = expect(null, Identity.ROOT, new RequestWriter().leaseGrant(0, TTL_SECONDS));
+            long lease = decode(granted, new LeaseGrantReplyDecoder()::wrapAndApplyHeader)
                     .leaseId();
             long session = CanonicalReply.openedSession(
                     expect(null, Identity.ROOT, new RequestWriter().openSession(random.nextLong())));
@@ -158,10 +153,7 @@ final class RestoreCheck {
         for (String password : AuthRequests.PASSWORDS) {
             byte[] reply = call(Identity.ANONYMOUS, AuthRequests.login(1, user, password).request);
             if (CanonicalReply.errorText(reply) == null) {
-                String token = new AuthenticateReplyDecoder()
-                        .wrapAndApplyHeader(new UnsafeBuffer(reply), 0, new MessageHeaderDecoder())
-                        .token();
-                held.tokens.add(new Identity(user, token, 0, 0));
+                held.tokens.add(new Identity(user, CanonicalReply.token(reply), 0, 0));
             }
         }
         return held;

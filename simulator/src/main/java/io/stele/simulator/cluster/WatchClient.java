@@ -1,9 +1,12 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
@@ -280,7 +283,7 @@ final class WatchClient implements ConnectedClient {
     @Override
     public void onFrame(byte[] frame) {
         world.timeline.fold(frame);
-        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(frame), 0, frame.length);
+        MessageSequence m = Messages.of(frame);
         m.next();
         switch (m.templateId()) {
             case WatchCreatedReplyDecoder.TEMPLATE_ID -> onCreated(m);
@@ -324,8 +327,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     private void onCreated(MessageSequence m) {
-        WatchCreatedReplyDecoder d = new WatchCreatedReplyDecoder();
-        d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        var d = decode(m, new WatchCreatedReplyDecoder()::wrap);
         PendingRequest request = taken(d.correlationId(), Kind.CREATE);
         Watch watch = request.watch;
         boolean isOther = !request.ids.isEmpty() && request.ids.get(0) != d.watchId();
@@ -342,8 +344,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     private void onCanceled(MessageSequence m) {
-        WatchCanceledReplyDecoder d = new WatchCanceledReplyDecoder();
-        d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        var d = decode(m, new WatchCanceledReplyDecoder()::wrap);
         long watchId = d.watchId();
         long compactRevision = d.compactRevision();
         long correlationId = d.correlationId();
@@ -411,8 +412,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     private void onProgress(MessageSequence m) {
-        WatchProgressReplyDecoder d = new WatchProgressReplyDecoder();
-        d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        var d = decode(m, new WatchProgressReplyDecoder()::wrap);
         boolean isSynced = d.synced() == 1;
         List<Long> about;
         if (d.correlationId() == PUSHED) {

@@ -1,10 +1,12 @@
 package io.stele.simulator.model;
 
+import static io.stele.simulator.check.Messages.bytes;
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PermissionType;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -17,7 +19,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Users, roles and permissions at one log index, by etcd's rules. It shares no code with the server's authorizer. */
 public final class AuthModel {
@@ -82,8 +83,7 @@ public final class AuthModel {
 
     /** Applies an AuthChangeRequest and returns its answer. The workload never removes root or its role. */
     public byte[] apply(byte[] request, long logIndex, long keyRevision, boolean canEnable) {
-        AuthChangeRequestDecoder d = new AuthChangeRequestDecoder()
-                .wrapAndApplyHeader(new UnsafeBuffer(request), 0, new MessageHeaderDecoder());
+        var d = decode(request, new AuthChangeRequestDecoder()::wrapAndApplyHeader);
         String name = text(d::wrapName);
         Member member = new Member(name, text(d::wrapRole));
         Credentials credentials = new Credentials(text(d::wrapPasswordHash), logIndex, revision + 1);
@@ -207,8 +207,6 @@ public final class AuthModel {
     }
 
     private static String text(Consumer<DirectBuffer> field) {
-        UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
-        field.accept(view);
-        return view.getStringWithoutLengthAscii(0, view.capacity());
+        return new String(bytes(field), StandardCharsets.ISO_8859_1);
     }
 }

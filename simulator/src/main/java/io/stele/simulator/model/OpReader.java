@@ -1,5 +1,7 @@
 package io.stele.simulator.model;
 
+import static io.stele.simulator.check.Messages.bytes;
+import static io.stele.simulator.check.Messages.decode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.stele.transport.MessageSequence;
@@ -30,10 +32,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Reads a request's messages into an {@link Op}. */
 final class OpReader {
     private final MessageSequence m = new MessageSequence();
-    private final PutRequestDecoder put = new PutRequestDecoder();
-    private final RangeRequestDecoder range = new RangeRequestDecoder();
-    private final DeleteRangeRequestDecoder delete = new DeleteRangeRequestDecoder();
-    private final CompareDecoder compare = new CompareDecoder();
 
     Op read(byte[] request) {
         m.wrap(new UnsafeBuffer(request), 0, request.length);
@@ -48,65 +46,48 @@ final class OpReader {
             case DeleteRangeRequestDecoder.TEMPLATE_ID -> delete();
             case TxnRequestDecoder.TEMPLATE_ID -> txn();
             case CompactRequestDecoder.TEMPLATE_ID ->
-                new Op.Compact(new CompactRequestDecoder()
-                        .wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .revision());
+                new Op.Compact(decode(m, new CompactRequestDecoder()::wrap).revision());
             case LeaseGrantRequestDecoder.TEMPLATE_ID -> {
-                LeaseGrantRequestDecoder d = new LeaseGrantRequestDecoder();
-                d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+                var d = decode(m, new LeaseGrantRequestDecoder()::wrap);
                 yield new Op.Grant(d.leaseId(), d.ttl());
             }
             case LeaseRevokeRequestDecoder.TEMPLATE_ID ->
-                new Op.Revoke(new LeaseRevokeRequestDecoder()
-                        .wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .leaseId());
+                new Op.Revoke(decode(m, new LeaseRevokeRequestDecoder()::wrap).leaseId());
             case LeaseExpireRequestDecoder.TEMPLATE_ID -> {
-                LeaseExpireRequestDecoder d = new LeaseExpireRequestDecoder();
-                d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+                var d = decode(m, new LeaseExpireRequestDecoder()::wrap);
                 yield new Op.Expire(d.term(), d.leaseId(), d.epoch());
             }
             case LeaseCheckpointRequestDecoder.TEMPLATE_ID -> checkpoint();
             case LeaseTimeToLiveRequestDecoder.TEMPLATE_ID -> {
-                LeaseTimeToLiveRequestDecoder d = new LeaseTimeToLiveRequestDecoder();
-                d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+                var d = decode(m, new LeaseTimeToLiveRequestDecoder()::wrap);
                 yield new Op.TimeToLive(d.leaseId(), d.flags().keys());
             }
             case LeaseKeepAliveRequestDecoder.TEMPLATE_ID ->
-                new Op.KeepAlive(new LeaseKeepAliveRequestDecoder()
-                        .wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .leaseId());
+                new Op.KeepAlive(
+                        decode(m, new LeaseKeepAliveRequestDecoder()::wrap).leaseId());
             case LeaseLeasesRequestDecoder.TEMPLATE_ID -> new Op.Leases();
             case AlarmRequestDecoder.TEMPLATE_ID -> {
-                AlarmRequestDecoder d = new AlarmRequestDecoder();
-                d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+                var d = decode(m, new AlarmRequestDecoder()::wrap);
                 yield new Op.Alarm(d.action(), d.alarm(), d.memberId());
             }
             case OpenSessionRequestDecoder.TEMPLATE_ID -> new Op.OpenSession();
             case CloseSessionRequestDecoder.TEMPLATE_ID ->
-                new Op.CloseSession(new CloseSessionRequestDecoder()
-                        .wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .closedSessionId());
+                new Op.CloseSession(
+                        decode(m, new CloseSessionRequestDecoder()::wrap).closedSessionId());
             case SelectRequestDecoder.TEMPLATE_ID -> select();
             case IndexCreateRequestDecoder.TEMPLATE_ID -> indexCreate();
             case IndexDropRequestDecoder.TEMPLATE_ID ->
-                new Op.IndexDrop(new IndexDropRequestDecoder()
-                        .wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                        .name());
+                new Op.IndexDrop(decode(m, new IndexDropRequestDecoder()::wrap).name());
             default -> new Op.Other();
         };
     }
 
     private Op select() {
-        SelectRequestDecoder d =
-                new SelectRequestDecoder().wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-        byte[] key = new byte[d.keyLength()];
-        d.getKey(key, 0, key.length);
-        byte[] end = new byte[d.rangeEndLength()];
-        d.getRangeEnd(end, 0, end.length);
+        var d = decode(m, new SelectRequestDecoder()::wrap);
         SelectFlagsDecoder flags = d.flags();
         Op.Range keys = new Op.Range(
-                key,
-                end,
+                bytes(d::wrapKey),
+                bytes(d::wrapRangeEnd),
                 d.revision(),
                 d.pairLimit(),
                 0,
@@ -122,17 +103,12 @@ final class OpReader {
     }
 
     private Op indexCreate() {
-        IndexCreateRequestDecoder d =
-                new IndexCreateRequestDecoder().wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-        String name = d.name();
-        byte[] prefix = new byte[d.prefixLength()];
-        d.getPrefix(prefix, 0, prefix.length);
-        return new Op.IndexCreate(name, new String(prefix, ISO_8859_1));
+        var d = decode(m, new IndexCreateRequestDecoder()::wrap);
+        return new Op.IndexCreate(d.name(), new String(bytes(d::wrapPrefix), ISO_8859_1));
     }
 
     private Op checkpoint() {
-        LeaseCheckpointRequestDecoder d = new LeaseCheckpointRequestDecoder();
-        d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        var d = decode(m, new LeaseCheckpointRequestDecoder()::wrap);
         List<Long> leaseIds = new ArrayList<>();
         List<Long> grantedIndices = new ArrayList<>();
         int from = d.limit() + LeaseCheckpointRequestDecoder.leasesHeaderLength();
@@ -144,27 +120,18 @@ final class OpReader {
     }
 
     private Op put() {
-        put.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-        long lease = put.lease();
-        boolean previous = put.flags().previous();
-        boolean ignoreValue = put.flags().ignoreValue();
-        boolean ignoreLease = put.flags().ignoreLease();
-        byte[] key = new byte[put.keyLength()];
-        put.getKey(key, 0, key.length);
-        byte[] value = new byte[put.valueLength()];
-        put.getValue(value, 0, value.length);
-        return new Op.Put(key, value, lease, previous, ignoreValue, ignoreLease);
+        var put = decode(m, new PutRequestDecoder()::wrap);
+        var flags = put.flags();
+        byte[] key = bytes(put::wrapKey);
+        byte[] value = bytes(put::wrapValue);
+        return new Op.Put(key, value, put.lease(), flags.previous(), flags.ignoreValue(), flags.ignoreLease());
     }
 
     private Op range() {
-        range.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-        byte[] key = new byte[range.keyLength()];
-        range.getKey(key, 0, key.length);
-        byte[] end = new byte[range.rangeEndLength()];
-        range.getRangeEnd(end, 0, end.length);
+        var range = decode(m, new RangeRequestDecoder()::wrap);
         return new Op.Range(
-                key,
-                end,
+                bytes(range::wrapKey),
+                bytes(range::wrapRangeEnd),
                 range.revision(),
                 range.pairLimit(),
                 range.minModRevision(),
@@ -179,18 +146,15 @@ final class OpReader {
     }
 
     private Op delete() {
-        delete.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-        boolean previous = delete.flags().previous();
-        byte[] key = new byte[delete.keyLength()];
-        delete.getKey(key, 0, key.length);
-        byte[] end = new byte[delete.rangeEndLength()];
-        delete.getRangeEnd(end, 0, end.length);
-        return new Op.Delete(key, end, previous);
+        var delete = decode(m, new DeleteRangeRequestDecoder()::wrap);
+        return new Op.Delete(
+                bytes(delete::wrapKey),
+                bytes(delete::wrapRangeEnd),
+                delete.flags().previous());
     }
 
     private Op txn() {
-        TxnRequestDecoder txn = new TxnRequestDecoder();
-        txn.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        var txn = decode(m, new TxnRequestDecoder()::wrap);
         List<Op.Compare> compares = new ArrayList<>();
         for (long i = txn.compareCount(); i > 0; i--) {
             m.next();
@@ -209,13 +173,10 @@ final class OpReader {
     }
 
     private Op.Compare compare() {
-        compare.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-        byte[] key = new byte[compare.keyLength()];
-        compare.getKey(key, 0, key.length);
-        byte[] end = new byte[compare.rangeEndLength()];
-        compare.getRangeEnd(end, 0, end.length);
-        byte[] value = new byte[compare.valueLength()];
-        compare.getValue(value, 0, value.length);
+        var compare = decode(m, new CompareDecoder()::wrap);
+        byte[] key = bytes(compare::wrapKey);
+        byte[] end = bytes(compare::wrapRangeEnd);
+        byte[] value = bytes(compare::wrapValue);
         return new Op.Compare(key, end, compare.targetRaw(), compare.resultRaw(), compare.number(), value);
     }
 }

@@ -1,8 +1,7 @@
 package io.stele.simulator.model;
 
-import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.KeyValueDecoder;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.stele.simulator.check.Change;
+import io.stele.simulator.check.Messages;
 
 /**
  * A request as an operation on single-key registers.
@@ -53,17 +52,6 @@ public record SingleKey(Kind kind, byte[] key, byte[] end, byte[] value) {
 
     /** The value in the reply to a get; null if the key is absent. */
     public static byte[] shown(byte[] answer) {
-        MessageSequence sequence = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
-        while (sequence.next()) {
-            if (sequence.templateId() == KeyValueDecoder.TEMPLATE_ID) {
-                KeyValueDecoder pair = new KeyValueDecoder();
-                pair.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-                pair.skipKey();
-                byte[] value = new byte[pair.valueLength()];
-                pair.getValue(value, 0, value.length);
-                return value;
-            }
-        }
-        return null;
+        return Messages.pairs(answer).stream().map(Change::value).findFirst().orElse(null);
     }
 }

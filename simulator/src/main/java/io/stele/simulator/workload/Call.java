@@ -1,7 +1,7 @@
 package io.stele.simulator.workload;
 
 import io.stele.simulator.check.CanonicalReply;
-import io.stele.transport.RequestFrame;
+import io.stele.simulator.check.Messages;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
@@ -14,7 +14,6 @@ import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** One request and its outcome. Correlation IDs are unique in a run. */
 public final class Call {
@@ -83,7 +82,7 @@ public final class Call {
         this.correlationId = correlationId;
         this.request = request;
         this.text = text;
-        templateId = RequestFrame.templateId(new UnsafeBuffer(request), 0);
+        templateId = Messages.templateId(request);
     }
 
     /** Whether it may become a log entry. This includes read-only transactions, which is harmless here. */

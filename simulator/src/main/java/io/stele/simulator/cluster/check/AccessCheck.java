@@ -1,11 +1,14 @@
 package io.stele.simulator.cluster.check;
 
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.check.Reference;
 import io.stele.simulator.model.AuthModel;
 import io.stele.simulator.workload.AuthRequests;
@@ -13,12 +16,10 @@ import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.ApiError;
-import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.IndexCreateRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +53,7 @@ public final class AccessCheck {
     }
 
     void onInternalEntry(long logIndex, byte[] request) {
-        if (RequestFrame.templateId(new UnsafeBuffer(request), 0) == FeatureLevelRequestDecoder.TEMPLATE_ID) {
+        if (Messages.templateId(request) == FeatureLevelRequestDecoder.TEMPLATE_ID) {
             levelRaisedAt = Math.min(levelRaisedAt, logIndex);
         }
     }
@@ -159,8 +160,7 @@ public final class AccessCheck {
 
     /** A login has been answered; {@code error} is null if it got a token. */
     void onLogin(Call call, String error) {
-        AuthenticateRequestDecoder d = new AuthenticateRequestDecoder()
-                .wrapAndApplyHeader(new UnsafeBuffer(call.request), 0, new MessageHeaderDecoder());
+        var d = decode(call.request, new AuthenticateRequestDecoder()::wrapAndApplyHeader);
         String user = d.name();
         String hash = AuthRequests.hashOf(d.password());
         Predicate<AuthModel> accepts = model -> model.isEnabled()

@@ -5,12 +5,12 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.check.CommittedPrefix;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.check.Reference;
 import io.stele.simulator.check.Reference.Moment;
 import io.stele.simulator.workload.Call;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
@@ -131,7 +131,7 @@ public final class ClusterReplyCheck {
             throw new Violation(
                     "no phantom",
                     "entry " + logIndex + " is a request that no client made: template "
-                            + RequestFrame.templateId(new UnsafeBuffer(payload), 0)
+                            + Messages.templateId(payload)
                             + (call == null ? "" : ", with the ID of " + call));
         }
         if (call.logIndex != 0) {

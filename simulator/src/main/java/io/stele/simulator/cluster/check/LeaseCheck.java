@@ -1,11 +1,13 @@
 package io.stele.simulator.cluster.check;
 
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.check.Reference;
-import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
@@ -17,7 +19,6 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Checks when leases expire, against the true time. The reference model checks their effect on keys.
@@ -104,10 +105,7 @@ public final class LeaseCheck {
         leases.get(leaseId).guaranteedUntilNs = Long.MIN_VALUE;
     }
 
-    public void onRenewalSent(long leaseId) {
-        touch(leaseId, time.nanoTime());
-    }
-
+    /** A renewal was sent, and may be executed now. */
     public void onRenewalInFlight(long leaseId) {
         touch(leaseId, time.nanoTime());
     }
@@ -135,16 +133,14 @@ public final class LeaseCheck {
     }
 
     public static long leaseIdOfRenewal(byte[] request) {
-        LeaseKeepAliveRequestDecoder d = new LeaseKeepAliveRequestDecoder();
-        d.wrapAndApplyHeader(new UnsafeBuffer(request), 0, new MessageHeaderDecoder());
+        var d = decode(request, new LeaseKeepAliveRequestDecoder()::wrapAndApplyHeader);
         return d.leaseId();
     }
 
     // Replies to lease holders
 
     public void onRenewed(byte[] answer, long sentNs) {
-        LeaseKeepAliveReplyDecoder d = new LeaseKeepAliveReplyDecoder();
-        d.wrapAndApplyHeader(new UnsafeBuffer(answer), 0, new MessageHeaderDecoder());
+        var d = decode(answer, new LeaseKeepAliveReplyDecoder()::wrapAndApplyHeader);
         Lease lease = leases.get(d.leaseId());
         touch(d.leaseId(), time.nanoTime());
         if (d.ttl() > 0) {
@@ -164,12 +160,10 @@ public final class LeaseCheck {
 
     /** Checks a reply if it is one to a TTL query. */
     public void onTimeToLive(byte[] answer, long sentNs) {
-        UnsafeBuffer frame = new UnsafeBuffer(answer);
-        if (RequestFrame.templateId(frame, 0) != LeaseTimeToLiveReplyDecoder.TEMPLATE_ID) {
+        if (Messages.templateId(answer) != LeaseTimeToLiveReplyDecoder.TEMPLATE_ID) {
             return;
         }
-        LeaseTimeToLiveReplyDecoder d = new LeaseTimeToLiveReplyDecoder();
-        d.wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder());
+        var d = decode(answer, new LeaseTimeToLiveReplyDecoder()::wrapAndApplyHeader);
         Lease lease = leases.get(d.leaseId());
         if (d.ttl() < 0) {
             return; // the model checks whether it still exists
@@ -193,27 +187,24 @@ public final class LeaseCheck {
         if (leases.isEmpty() || entry.payload().length < MessageHeaderDecoder.ENCODED_LENGTH) {
             return;
         }
-        UnsafeBuffer payload = new UnsafeBuffer(entry.payload());
-        MessageHeaderDecoder header = new MessageHeaderDecoder();
-        switch (RequestFrame.templateId(payload, 0)) {
+        byte[] payload = entry.payload();
+        switch (Messages.templateId(payload)) {
             case LeaseGrantRequestDecoder.TEMPLATE_ID -> {
-                LeaseGrantRequestDecoder d = new LeaseGrantRequestDecoder();
-                onGranted(logIndex, d.wrapAndApplyHeader(payload, 0, header).leaseId());
+                var grant = decode(payload, new LeaseGrantRequestDecoder()::wrapAndApplyHeader);
+                onGranted(logIndex, grant.leaseId());
             }
             case LeaseRevokeRequestDecoder.TEMPLATE_ID -> {
-                LeaseRevokeRequestDecoder d = new LeaseRevokeRequestDecoder();
-                end(leases.get(d.wrapAndApplyHeader(payload, 0, header).leaseId()));
+                var revoke = decode(payload, new LeaseRevokeRequestDecoder()::wrapAndApplyHeader);
+                end(leases.get(revoke.leaseId()));
             }
             case LeaseExpireRequestDecoder.TEMPLATE_ID -> {
-                LeaseExpireRequestDecoder d = new LeaseExpireRequestDecoder();
-                d.wrapAndApplyHeader(payload, 0, header);
-                onExpiry(d.leaseId(), entry.term());
+                var expire = decode(payload, new LeaseExpireRequestDecoder()::wrapAndApplyHeader);
+                onExpiry(expire.leaseId(), entry.term());
             }
             case LeaseCheckpointRequestDecoder.TEMPLATE_ID -> {
-                LeaseCheckpointRequestDecoder d = new LeaseCheckpointRequestDecoder();
-                d.wrapAndApplyHeader(payload, 0, header);
+                var d = decode(payload, new LeaseCheckpointRequestDecoder()::wrapAndApplyHeader);
                 int leftAt = d.limit() + LeaseCheckpointRequestDecoder.leasesHeaderLength() + 2 * Long.BYTES;
-                boolean isRenewal = payload.getLong(leftAt, LeaseCheckpointRequestDecoder.BYTE_ORDER) == 0;
+                boolean isRenewal = d.buffer().getLong(leftAt, LeaseCheckpointRequestDecoder.BYTE_ORDER) == 0;
                 coverage.note(isRenewal ? Sometimes.LEASE_RENEWED_IN_LOG : Sometimes.LEASE_CHECKPOINTED);
             }
             default -> {

@@ -1,14 +1,15 @@
 package io.stele.simulator.cluster.check;
 
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.check.Change;
+import io.stele.simulator.check.Messages;
 import io.stele.simulator.workload.ExactlyOnceWrite;
-import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.DeleteRangeReplyDecoder;
-import io.stele.transport.codec.KeyValueDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Tracks a key with a single writer from the replies alone. Each write returns the previous state, so the next write
@@ -24,9 +25,6 @@ public final class SingleWriterKey {
         VALUE,
         ALL
     }
-
-    @SuppressWarnings("ArrayRecordComponent") // compared field by field
-    private record Pair(byte[] value, long version) {}
 
     private final byte[] key;
     private Knowledge knowledge = Knowledge.NOTHING;
@@ -72,8 +70,10 @@ public final class SingleWriterKey {
             }
             case REMOVE -> {
                 expect(write, pair(answer), value, version);
-                if (deleted(answer) != (value == null ? 0 : 1)) {
-                    throw violation(write, "removed " + deleted(answer) + " keys");
+                long deleted = decode(answer, new DeleteRangeReplyDecoder()::wrapAndApplyHeader)
+                        .deleted();
+                if (deleted != (value == null ? 0 : 1)) {
+                    throw violation(write, "removed " + deleted + " keys");
                 }
             }
         }
@@ -91,58 +91,39 @@ public final class SingleWriterKey {
 
     /** The key was read while no write was in progress. */
     public void onRead(byte[] answer) {
-        Pair found = pair(answer);
+        Change found = pair(answer);
         if (knowledge == Knowledge.ALL) {
             expect(null, found, value, version);
         } else {
-            expect(null, found, value, found == null ? 0 : found.version);
-            version = found == null ? 0 : found.version;
+            expect(null, found, value, found == null ? 0 : found.version());
+            version = found == null ? 0 : found.version();
             knowledge = Knowledge.ALL;
         }
     }
 
-    private void expect(ExactlyOnceWrite write, Pair found, byte[] expectedValue, long expectedVersion) {
+    private void expect(ExactlyOnceWrite write, Change found, byte[] expectedValue, long expectedVersion) {
         boolean isRight = found == null
                 ? expectedValue == null
-                : Arrays.equals(found.value, expectedValue) && found.version == expectedVersion;
+                : Arrays.equals(found.value(), expectedValue) && found.version() == expectedVersion;
         if (!isRight) {
             throw violation(write, "found " + text(found));
         }
     }
 
     private Violation violation(ExactlyOnceWrite write, String what) {
-        Pair known = value == null ? null : new Pair(value, version);
+        Change known = value == null ? null : new Change(0, key, 0, version, 0, value, null);
         return new Violation(
                 "exactly once", (write == null ? "a look" : write) + " " + what + " where " + text(known) + " must be");
     }
 
-    private static String text(Pair pair) {
+    private static String text(Change pair) {
         return pair == null
                 ? "nothing"
-                : "version " + pair.version + " with " + pair.value.length + " B (hash " + Arrays.hashCode(pair.value)
-                        + ")";
+                : "version " + pair.version() + " with " + pair.value().length + " B (hash "
+                        + Arrays.hashCode(pair.value()) + ")";
     }
 
-    private static Pair pair(byte[] answer) {
-        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
-        while (m.next()) {
-            if (m.templateId() == KeyValueDecoder.TEMPLATE_ID) {
-                KeyValueDecoder pair = new KeyValueDecoder();
-                pair.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-                pair.skipKey();
-                byte[] value = new byte[pair.valueLength()];
-                pair.getValue(value, 0, value.length);
-                return new Pair(value, pair.version());
-            }
-        }
-        return null;
-    }
-
-    private static long deleted(byte[] answer) {
-        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
-        m.next();
-        DeleteRangeReplyDecoder reply = new DeleteRangeReplyDecoder();
-        return reply.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
-                .deleted();
+    private static Change pair(byte[] answer) {
+        return Messages.pairs(answer).stream().findFirst().orElse(null);
     }
 }

@@ -1,7 +1,11 @@
 package io.stele.simulator.cluster.check;
 
+import static io.stele.simulator.check.Messages.bytes;
+import static io.stele.simulator.check.Messages.decode;
+
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.Change;
+import io.stele.simulator.check.Messages;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.EventFlagsEncoder;
 import io.stele.transport.codec.KeyValueDecoder;
@@ -10,7 +14,6 @@ import io.stele.transport.codec.WatchEventsDecoder;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A frame of events for some of a connection's watches.
@@ -20,10 +23,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 public record WatchFrame(
         long revision, boolean isFragment, List<Long> watchIds, List<Change> events, List<Byte> transitions) {
     public static WatchFrame read(byte[] bytes) {
-        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(bytes), 0, bytes.length);
+        MessageSequence m = Messages.of(bytes);
         m.next();
-        WatchEventsDecoder d = new WatchEventsDecoder();
-        d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        var d = decode(m, new WatchEventsDecoder()::wrap);
         List<Long> watchIds = new ArrayList<>();
         int from = d.limit() + WatchEventsDecoder.watchIdsHeaderLength();
         for (int at = from; at < from + d.watchIdsLength(); at += Long.BYTES) {
@@ -34,17 +36,14 @@ public record WatchFrame(
         boolean wantsPrevious = false;
         while (m.next()) {
             if (m.templateId() == WatchEventDecoder.TEMPLATE_ID && !wantsPrevious) {
-                WatchEventDecoder event = new WatchEventDecoder();
-                event.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+                var event = decode(m, new WatchEventDecoder()::wrap);
                 wantsPrevious = event.flags().previous();
                 byte entered = EventFlagsEncoder.entered((byte) 0, event.flags().entered());
                 transitions.add(EventFlagsEncoder.left(entered, event.flags().left()));
                 events.add(read(event));
             } else if (m.templateId() == KeyValueDecoder.TEMPLATE_ID && wantsPrevious) {
-                KeyValueDecoder pair = new KeyValueDecoder();
-                pair.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
                 wantsPrevious = false;
-                events.add(with(events.remove(events.size() - 1), read(pair)));
+                events.add(with(events.remove(events.size() - 1), Messages.pair(m)));
             } else {
                 throw new Violation("watch protocol", "message " + m.templateId() + " among events");
             }
@@ -60,20 +59,10 @@ public record WatchFrame(
         if (isDeleted != (event.version() == 0)) {
             throw new Violation("watch event", "the kind of " + event);
         }
-        byte[] key = new byte[event.keyLength()];
-        event.getKey(key, 0, key.length);
-        byte[] value = new byte[event.valueLength()];
-        event.getValue(value, 0, value.length);
+        byte[] key = bytes(event::wrapKey);
+        byte[] value = bytes(event::wrapValue);
         return new Change(
                 event.modRevision(), key, event.createRevision(), event.version(), event.lease(), value, null);
-    }
-
-    private static Change read(KeyValueDecoder pair) {
-        byte[] key = new byte[pair.keyLength()];
-        pair.getKey(key, 0, key.length);
-        byte[] value = new byte[pair.valueLength()];
-        pair.getValue(value, 0, value.length);
-        return new Change(pair.modRevision(), key, pair.createRevision(), pair.version(), pair.lease(), value, null);
     }
 
     private static Change with(Change event, Change previous) {
