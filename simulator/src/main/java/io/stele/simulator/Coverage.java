@@ -1,72 +1,54 @@
 package io.stele.simulator;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Counts the situations reached and the work done, in one run or many. */
 @SuppressWarnings("EnumOrdinal") // counted at each step, because the counters end with the process
 public final class Coverage {
+    /** The kinds of work that runs add up. */
+    public enum Total {
+        RUNS,
+        CRASHES,
+        FAULTS,
+        PORT_CALLS,
+        /** Log entries that were compared with the reference model. */
+        ENTRIES,
+        /** Replies that were compared with the reference model. */
+        ANSWERS,
+        /** Watch events that were compared with the reference model. */
+        EVENTS,
+        SIMULATED_NS
+    }
+
     private final long[] counts = new long[Sometimes.values().length];
-    private long runCount;
-    private long crashCount;
-    private long faultCount;
-    private long entryCount;
-    private long answerCount;
-    private long eventCount;
-    private long portCallCount;
-    private long stepCount;
-    private long simulatedNs;
+    private final long[] totals = new long[Total.values().length];
 
     public void note(Sometimes situation) {
         counts[situation.ordinal()]++;
     }
 
-    public void run(long steps, long nanos) {
-        runCount++;
-        stepCount += steps;
-        simulatedNs += nanos;
+    public void note(Total total) {
+        add(total, 1);
     }
 
-    public void crash() {
-        crashCount++;
+    public void add(Total total, long amount) {
+        totals[total.ordinal()] += amount;
     }
 
-    public void fault() {
-        faultCount++;
-    }
-
-    public void portCall() {
-        portCallCount++;
-    }
-
-    /** A log entry was compared with the reference model. */
-    public void entry() {
-        entryCount++;
-    }
-
-    /** A reply was compared with the reference model. */
-    public void answer() {
-        answerCount++;
-    }
-
-    /** Watch events were compared with the reference model. */
-    public void event(int count) {
-        eventCount += count;
+    public void run(long nanos) {
+        note(Total.RUNS);
+        add(Total.SIMULATED_NS, nanos);
     }
 
     public void add(Coverage other) {
-        for (int i = 0; i < counts.length; i++) {
-            counts[i] += other.counts[i];
-        }
-        runCount += other.runCount;
-        crashCount += other.crashCount;
-        faultCount += other.faultCount;
-        entryCount += other.entryCount;
-        answerCount += other.answerCount;
-        eventCount += other.eventCount;
-        portCallCount += other.portCallCount;
-        stepCount += other.stepCount;
-        simulatedNs += other.simulatedNs;
+        Arrays.setAll(counts, i -> counts[i] + other.counts[i]);
+        Arrays.setAll(totals, i -> totals[i] + other.totals[i]);
+    }
+
+    public long count(Total total) {
+        return totals[total.ordinal()];
     }
 
     public long count(Sometimes situation) {
@@ -75,44 +57,8 @@ public final class Coverage {
 
     /** The situations that runs of this scope must reach and did not. */
     public List<Sometimes> never(Sometimes.Scope scope) {
-        List<Sometimes> never = new ArrayList<>();
-        for (Sometimes situation : Sometimes.values()) {
-            if (situation.isIn(scope) && count(situation) == 0) {
-                never.add(situation);
-            }
-        }
-        return never;
-    }
-
-    public long runCount() {
-        return runCount;
-    }
-
-    public long crashCount() {
-        return crashCount;
-    }
-
-    public long faultCount() {
-        return faultCount;
-    }
-
-    public long entryCount() {
-        return entryCount;
-    }
-
-    public long answerCount() {
-        return answerCount;
-    }
-
-    public long eventCount() {
-        return eventCount;
-    }
-
-    public long portCallCount() {
-        return portCallCount;
-    }
-
-    public long simulatedNs() {
-        return simulatedNs;
+        return Stream.of(Sometimes.values())
+                .filter(situation -> situation.isIn(scope) && count(situation) == 0)
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.simulator;
 
+import io.stele.simulator.Coverage.Total;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
@@ -52,7 +53,7 @@ final class Injection implements FaultPlan {
     public DiskFault onCall(long call, DiskOperation operation, String name) {
         world.timeline.fold(operation.name());
         world.timeline.fold(name);
-        world.coverage.portCall();
+        world.coverage.note(Total.PORT_CALLS);
         if (operation == DiskOperation.WRITE && name.equals("pages")) {
             rootWrites++;
         }
@@ -63,7 +64,7 @@ final class Injection implements FaultPlan {
         }
         happened = true;
         pageSyncFailed = isError() && operation == DiskOperation.SYNC && name.equals("pages");
-        world.coverage.fault();
+        world.coverage.note(Total.FAULTS);
         world.timeline.log("fault " + fault + " at call " + call + ": " + operation + " " + name);
         noteCrash(operation, name);
         return fault;

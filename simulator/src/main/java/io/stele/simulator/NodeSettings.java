@@ -8,6 +8,8 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.NodeContext;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.HttpAccess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,6 +17,10 @@ import java.util.SplittableRandom;
 /** How the simulated node is set up: everything small, so that what is rare in production happens all the time. */
 public final class NodeSettings {
     public static final int MAX_REQUEST_BYTES = 64 * 1024;
+
+    /** The simulator has no gateway, so of these settings only the bcrypt cost has an effect. */
+    private static final FrontEndConfig CHEAP_BCRYPT =
+            new FrontEndConfig(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false), List.of(), List.of());
 
     public int segmentBytes = 4096;
     public int spareSegments = 1;
@@ -52,7 +58,7 @@ public final class NodeSettings {
     }
 
     public NodeContext tune(NodeContext context) {
-        return context.config(config())
+        return context.config(config("sim", ClusterConfig.alone("sim", "simulation"), 10, 100))
                 .log(log ->
                         log.segmentLength(segmentBytes).headerCount(headerCount).spareSegmentMax(spareSegments))
                 .pages(this::pages)
@@ -70,16 +76,16 @@ public final class NodeSettings {
         return pages.blockBytes(blockBytes).regionBytes(pageRegionBytes).extentLengthMax(extentLengthMax);
     }
 
-    private static ServerConfig config() {
+    public static ServerConfig config(String name, ClusterConfig cluster, int heartbeatMs, int electionMs) {
         ListenUrl url = ListenUrl.parse("--listen-client-urls", "http://127.0.0.1:2379");
         return new ServerConfig(
-                "sim",
-                Path.of("sim.data"),
+                name,
+                Path.of(name),
                 List.of(url),
                 List.of(url),
-                ClusterConfig.alone("sim", "simulation"),
-                10,
-                100,
+                cluster,
+                heartbeatMs,
+                electionMs,
                 MAX_REQUEST_BYTES,
                 ServerConfig.MAX_TXN_OPS_DEFAULT,
                 ServerConfig.CHECKPOINT_BYTES_DEFAULT,
@@ -89,7 +95,7 @@ public final class NodeSettings {
                 ThreadingMode.INVOKER,
                 AutoCompaction.OFF,
                 ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FrontEndConfig.DEFAULT,
-                "error");
+                CHEAP_BCRYPT,
+                "off");
     }
 }

@@ -2,41 +2,28 @@ package io.stele.simulator;
 
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
 /** Reports when the node begins a reply, because the reply must show the state of that instant. */
-public final class ObservedLink implements ClientLink {
-    /** Receives the link's observations. */
+public final class ObservedLink extends ForwardingClientLink {
+    /** Is told when a reply begins. */
     public interface Listener {
         void onAnswerBegun(long correlationId, boolean isLate);
-
-        void onBackPressure();
     }
 
-    private final ClientLink link;
+    private final Coverage coverage;
     private final Listener listener;
     private final LongHashSet begun = new LongHashSet();
 
     /** Connections under back pressure. The node queues later replies for them without offering them to this link. */
     private final LongHashSet pressed = new LongHashSet();
 
-    public ObservedLink(ClientLink link, Listener listener) {
-        this.link = link;
+    public ObservedLink(ClientLink link, Coverage coverage, Listener listener) {
+        super(link);
+        this.coverage = coverage;
         this.listener = listener;
-    }
-
-    @Override
-    public int poll(ClientHandler handler, int limit) {
-        return link.poll(handler, limit);
-    }
-
-    @Override
-    public Caller caller() {
-        return link.caller();
     }
 
     @Override
@@ -48,33 +35,8 @@ public final class ObservedLink implements ClientLink {
         int result = link.send(connectionId, buffer, offset, length);
         if (result == SendResult.BACK_PRESSURED) {
             pressed.add(connectionId);
-            listener.onBackPressure();
+            coverage.note(Sometimes.CLIENT_BACK_PRESSURED);
         }
         return result;
-    }
-
-    @Override
-    public void flush() {
-        link.flush();
-    }
-
-    @Override
-    public long queuedBytes(long connectionId) {
-        return link.queuedBytes(connectionId);
-    }
-
-    @Override
-    public int frameLengthMax(long connectionId) {
-        return link.frameLengthMax(connectionId);
-    }
-
-    @Override
-    public void close(long connectionId, int reasonCode, String reason) {
-        link.close(connectionId, reasonCode, reason);
-    }
-
-    @Override
-    public void close() {
-        link.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.simulator;
 
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.workload.Session;
 import io.stele.simulator.workload.Workload;
 import io.stele.storage.file.Ballast;
@@ -45,24 +46,15 @@ public final class Simulation {
     /** Runs a seed; {@code listener} takes a readable timeline and may be null. */
     public static Verdict run(long seed, Ports ports, Consumer<String> listener) {
         Simulation simulation = new Simulation(seed, ports, listener);
-        Violation violation = simulation.run();
+        Violation violation = Violation.of(simulation::run, simulation.world.timeline);
         return simulation.world.verdict("seed " + seed, violation);
     }
 
-    private Violation run() {
-        try {
-            for (int bootNumber = 1; bootNumber <= options.bootCount; bootNumber++) {
-                live();
-            }
-            stopCleanly();
-            return null;
-        } catch (Violation violation) {
-            world.timeline.log("VIOLATION " + violation.getMessage());
-            return violation;
-        } catch (RuntimeException | Error e) {
-            world.timeline.log("FAILED " + e);
-            return new Violation("no failure without a cause", e.toString(), e);
+    private void run() {
+        for (int bootNumber = 1; bootNumber <= options.bootCount; bootNumber++) {
+            live();
         }
+        stopCleanly();
     }
 
     private void live() {
@@ -110,7 +102,7 @@ public final class Simulation {
             world.disk.quota(world.disk.usedBytes() + prng.next(Decision.FAULT, 20_000));
             diskIsFull = true;
             hadBallast = world.disk.names().contains(Ballast.NAME);
-            world.coverage.fault();
+            world.coverage.note(Total.FAULTS);
         }
         return fault == ProcessFault.CLEAN_STOP || fault == ProcessFault.POWER_CUT || fault == ProcessFault.KILL;
     }

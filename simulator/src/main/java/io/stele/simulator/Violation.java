@@ -20,4 +20,18 @@ public final class Violation extends RuntimeException {
     public String check() {
         return check;
     }
+
+    /** Runs a simulation, and returns its violation or null. Any other failure is a violation too. */
+    public static Violation of(Runnable run, Timeline timeline) {
+        try {
+            run.run();
+            return null;
+        } catch (Violation violation) {
+            timeline.log("VIOLATION " + violation.getMessage());
+            return violation;
+        } catch (RuntimeException | Error e) {
+            timeline.log("FAILED " + e);
+            return new Violation("no failure without a cause", e.toString(), e);
+        }
+    }
 }

@@ -4,6 +4,7 @@ import io.stele.index.HeapKeyIndex;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.check.ReplyCheck;
@@ -46,7 +47,7 @@ public final class World {
     final NodeSettings settings;
     final Ports ports;
     SimDisk disk = new SimDisk();
-    final SimClock clock = new SimClock();
+    final SimTime clock = new SimTime();
     final CommittedPrefix prefix = new CommittedPrefix();
     public final ReplyCheck answers = new ReplyCheck(new ReferenceModel(), coverage);
     /** The first client verifies data; the others generate load. */
@@ -139,17 +140,7 @@ public final class World {
     }
 
     private NodeContext context(SimClientLink newLink) {
-        ObservedLink observed = new ObservedLink(newLink, new ObservedLink.Listener() {
-            @Override
-            public void onAnswerBegun(long correlationId, boolean isLate) {
-                answers.onAnswerBegun(correlationId, isLate);
-            }
-
-            @Override
-            public void onBackPressure() {
-                coverage.note(Sometimes.CLIENT_BACK_PRESSURED);
-            }
-        });
+        ObservedLink observed = new ObservedLink(newLink, coverage, answers::onAnswerBegun);
         return settings.tune(new NodeContext())
                 .files(ports.files(disk.mount(), bootNumber))
                 .index(() -> ports.index(new HeapKeyIndex()))
@@ -357,7 +348,7 @@ public final class World {
     }
 
     private void noteEnd() {
-        coverage.crash();
+        coverage.note(Total.CRASHES);
         if (node != null) {
             appendedBeforeEnd = node.log().lastIndex();
         }
@@ -383,7 +374,7 @@ public final class World {
     /** Ends the run. */
     public Verdict verdict(String name, Violation violation) {
         answers.noteLost();
-        coverage.run(stepCount, clock.nanoTime());
+        coverage.run(clock.nanoTime());
         return new Verdict(name, violation, timeline.hash(), coverage);
     }
 

@@ -3,6 +3,7 @@ package io.stele.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.simulator.Coverage.Total;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -35,10 +36,10 @@ class SeedsTest {
             }
             total.add(first.coverage());
         }
-        assertEquals(seeds.length, total.runCount());
-        assertTrue(total.entryCount() >= ENTRIES_MIN, "entries checked: " + total.entryCount());
-        assertTrue(total.answerCount() >= ANSWERS_MIN, "answers checked: " + total.answerCount());
-        assertTrue(total.crashCount() >= CRASHES_MIN, "crashes: " + total.crashCount());
+        assertEquals(seeds.length, total.count(Total.RUNS));
+        assertTrue(total.count(Total.ENTRIES) >= ENTRIES_MIN, "entries checked: " + total.count(Total.ENTRIES));
+        assertTrue(total.count(Total.ANSWERS) >= ANSWERS_MIN, "answers checked: " + total.count(Total.ANSWERS));
+        assertTrue(total.count(Total.CRASHES) >= CRASHES_MIN, "crashes: " + total.count(Total.CRASHES));
         List<Sometimes> never = total.never(Sometimes.Scope.NODE);
         assertTrue(never.isEmpty(), "never reached: " + never);
     }

@@ -4,8 +4,10 @@ import static io.stele.simulator.check.Messages.decode;
 
 import io.stele.consensus.log.Entry;
 import io.stele.simulator.Coverage;
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
+import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.Call;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.codec.LeaseLeasesRequestDecoder;
@@ -34,19 +36,19 @@ public final class ReplyCheck {
     @SuppressWarnings("ArrayRecordComponent") // compared field by field
     private record Expected(byte[] answer, byte[] alternative) {}
 
-    private final Reference model;
+    private final ReferenceModel model;
     private final Coverage coverage;
     private final Long2ObjectHashMap<Call> calls = new Long2ObjectHashMap<>();
     private final List<Call> begun = new ArrayList<>();
     private final List<byte[]> answersBefore = new ArrayList<>();
     private boolean wasCurrent;
 
-    public ReplyCheck(Reference model, Coverage coverage) {
+    public ReplyCheck(ReferenceModel model, Coverage coverage) {
         this.model = model;
         this.coverage = coverage;
     }
 
-    public Reference model() {
+    public ReferenceModel model() {
         return model;
     }
 
@@ -88,7 +90,7 @@ public final class ReplyCheck {
         if (applied.type() != Entry.COMMAND) {
             return;
         }
-        coverage.entry();
+        coverage.note(Total.ENTRIES);
         model.beginEntry(logIndex, applied.term());
         if (applied.isInternal()) {
             model.apply(applied.payload());
@@ -157,7 +159,7 @@ public final class ReplyCheck {
             throw new Violation("answers", call + " was answered twice");
         }
         call.outcome = Call.Outcome.ANSWERED;
-        coverage.answer();
+        coverage.note(Total.ANSWERS);
         noteShape(call, answer);
         if (call.isLate && call.logIndex == 0 && model.isRead(call.request) && model.refusal(call.request) == null) {
             checkLate(call, answer);

@@ -1,6 +1,7 @@
 package io.stele.simulator.cli;
 
 import io.stele.simulator.Coverage;
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ final class Campaign {
                 report.appendToLedger(total, done, violations.size(), seconds);
             }
             if (!violations.isEmpty()) {
-                System.out.println(violations.size() + " of " + total.runCount() + " runs violated a check:");
+                System.out.println(violations.size() + " of " + total.count(Total.RUNS) + " runs violated a check:");
                 violations.values().forEach(line -> System.out.println("  " + line));
             }
         } finally {
@@ -130,15 +131,15 @@ final class Campaign {
             line = String.format(
                     "%,d%s %ss  %.0f s  %.2f h simulated  %,d entries, %,d replies, %,d events checked"
                             + "  %,d crashes  %d violations",
-                    total.runCount(),
+                    total.count(Total.RUNS),
                     of,
                     what,
                     seconds,
-                    total.simulatedNs() / 3.6e12,
-                    total.entryCount(),
-                    total.answerCount(),
-                    total.eventCount(),
-                    total.crashCount(),
+                    total.count(Total.SIMULATED_NS) / 3.6e12,
+                    total.count(Total.ENTRIES),
+                    total.count(Total.ANSWERS),
+                    total.count(Total.EVENTS),
+                    total.count(Total.CRASHES),
                     violations.size());
         }
         System.err.print(hasTerminal ? "\r\033[K" + line : line + System.lineSeparator());

@@ -1,6 +1,7 @@
 package io.stele.simulator.cli;
 
 import io.stele.simulator.Coverage;
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import java.io.IOException;
@@ -75,17 +76,17 @@ final class Report {
                 commit,
                 what + done,
                 options,
-                c.runCount(),
+                c.count(Total.RUNS),
                 violations,
-                c.crashCount(),
-                c.faultCount(),
-                c.portCallCount(),
-                c.entryCount(),
-                c.answerCount(),
-                c.simulatedNs() / 3.6e12,
+                c.count(Total.CRASHES),
+                c.count(Total.FAULTS),
+                c.count(Total.PORT_CALLS),
+                c.count(Total.ENTRIES),
+                c.count(Total.ANSWERS),
+                c.count(Total.SIMULATED_NS) / 3.6e12,
                 seconds,
                 c.never(scope).size(),
-                c.eventCount());
+                c.count(Total.EVENTS));
     }
 
     void appendToLedger(Coverage coverage, long done, int violations, double seconds) {

@@ -1,5 +1,8 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
@@ -27,11 +30,11 @@ final class Administrator {
     private static final int ADD_AUTO_PROMOTED = 7;
     private static final int REPLACE = 8;
     private static final int MEMBERS_EVER_MAX = 16;
-    private static final long LOOK_NS = 50 * SimTime.MS_NS;
+    private static final long LOOK_NS = 50 * MS_NS;
     /** The timeout of an administrative request. */
-    static final long TIMEOUT_NS = 9 * SimTime.SECOND_NS;
+    static final long TIMEOUT_NS = 9 * SECOND_NS;
 
-    private static final long RETIREMENT_NS = 5 * SimTime.SECOND_NS;
+    private static final long RETIREMENT_NS = 5 * SECOND_NS;
     private static final long FIRST_CORRELATION_ID = 1L << 50;
 
     private final ClusterWorld world;

@@ -114,7 +114,7 @@ final class AuthUser implements ConnectedClient {
             watched = client.member();
             watched.connectedClients.add(this);
             watch = watched.connect().caller(identity.caller());
-            WatchSpec spec = new WatchSpec(WATCHED_KEY, new byte[0], 0, false, false, false, false, false);
+            WatchSpec spec = WatchSpec.of(WATCHED_KEY, new byte[0], 0, false);
             watched.send(watch, new RequestWriter().watch(spec, 0, 0).take(world.nextCorrelationId()));
         }
     }

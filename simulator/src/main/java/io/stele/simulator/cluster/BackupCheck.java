@@ -1,5 +1,8 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.SegmentReader;
@@ -15,6 +18,7 @@ import io.stele.index.AbsentKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.machine.record.MachineLimits;
 import io.stele.simulator.Decision;
+import io.stele.simulator.SimTime;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
@@ -30,7 +34,7 @@ import org.agrona.collections.LongArrayList;
 /** What is backed up equals the committed log, and restoring it yields the states that the members had. */
 final class BackupCheck {
     private static final long EPOCH_MS = 1_800_000_000_000L;
-    private static final long TIMEOUT_NS = 90 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 90 * SECOND_NS;
     private static final int RESTORES_PER_HISTORY = 2;
     private static final int REGION_BYTES = 1024 * 1024;
 
@@ -49,7 +53,7 @@ final class BackupCheck {
 
     /** The wall clock of all members. */
     long timeMs() {
-        return EPOCH_MS + (world.time.nanoTime() - SimTime.BEGIN_NS) / SimTime.MS_NS;
+        return EPOCH_MS + (world.time.nanoTime() - SimTime.BEGIN_NS) / MS_NS;
     }
 
     /** A duty cycle begins, in which time may pass. */

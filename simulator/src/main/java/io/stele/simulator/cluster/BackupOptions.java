@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.backup.agent.BackupLimits;
 import io.stele.server.config.BackupConfig;
 import io.stele.simulator.Decision;
@@ -21,7 +23,7 @@ final class BackupOptions {
     private BackupOptions(SplittableRandom random, long chaosNs) {
         isShared = random.nextBoolean();
         isFaulty = random.nextBoolean();
-        long chaosMs = chaosNs / SimTime.MS_NS;
+        long chaosMs = chaosNs / MS_NS;
         boolean expires = random.nextInt(3) == 0;
         config = new BackupConfig(
                 Path.of("backup"),

@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.consensus.Raft;
 import io.stele.consensus.Role;
 import io.stele.server.node.Node;
@@ -74,15 +76,13 @@ final class BugSituations {
         }
         if (raft.commitIndex() != history.commitIndex || raft.commitIndex() == raft.lastIndex()) {
             noteIf(
-                    nowNs - history.commitMovedNs > SimTime.SECOND_NS && raft.commitIndex() != history.commitIndex,
+                    nowNs - history.commitMovedNs > SECOND_NS && raft.commitIndex() != history.commitIndex,
                     Sometimes.LEADER_COMMIT_STALLED_A_SECOND);
             history.commitIndex = raft.commitIndex();
             history.commitMovedNs = nowNs;
         }
         if (hasApplied || appliedIndex == raft.commitIndex()) {
-            noteIf(
-                    hasApplied && nowNs - history.applyMovedNs > SimTime.SECOND_NS,
-                    Sometimes.LEADER_APPLY_LAGGED_A_SECOND);
+            noteIf(hasApplied && nowNs - history.applyMovedNs > SECOND_NS, Sometimes.LEADER_APPLY_LAGGED_A_SECOND);
             history.applyMovedNs = nowNs;
         }
     }

@@ -1,5 +1,8 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.machine.record.MachineLimits;
 import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.watch.WatchLimits;
@@ -148,21 +151,20 @@ final class ClusterOptions {
         memberCount = MEMBER_COUNTS[random.nextInt(MEMBER_COUNTS.length)];
         heartbeatMs = (int) Prng.logUniform(random, 10, 100);
         electionMs = heartbeatMs * (5 + random.nextInt(6));
-        chaosNs = Prng.logUniform(random, 3 * SimTime.SECOND_NS, 60 * SimTime.SECOND_NS);
-        thinkNs = Prng.logUniform(random, 5 * SimTime.MS_NS, 500 * SimTime.MS_NS);
-        timeoutNs = Prng.logUniform(random, 300 * SimTime.MS_NS, 9 * SimTime.SECOND_NS);
-        calmNs = Prng.logUniform(random, 150 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
-        faultDurationNs = Prng.logUniform(random, 50 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
-        downNs = Prng.logUniform(random, 20 * SimTime.MS_NS, 8 * SimTime.SECOND_NS);
+        chaosNs = Prng.logUniform(random, 3 * SECOND_NS, 60 * SECOND_NS);
+        thinkNs = Prng.logUniform(random, 5 * MS_NS, 500 * MS_NS);
+        timeoutNs = Prng.logUniform(random, 300 * MS_NS, 9 * SECOND_NS);
+        calmNs = Prng.logUniform(random, 150 * MS_NS, 5 * SECOND_NS);
+        faultDurationNs = Prng.logUniform(random, 50 * MS_NS, 5 * SECOND_NS);
+        downNs = Prng.logUniform(random, 20 * MS_NS, 8 * SECOND_NS);
         driftPpmMax = random.nextBoolean() ? 0 : Prng.logUniform(random, 10, 50_000);
-        fsyncNs = Prng.logUniform(random, 50_000, 10 * SimTime.MS_NS);
+        fsyncNs = Prng.logUniform(random, 50_000, 10 * MS_NS);
         cycleNs = Prng.logUniform(random, 20_000, 500_000);
         walRetainedBytes = random.nextInt(3) == 0 ? 0 : Prng.logUniform(random, 1024, 256 * 1024);
         networkFaults = new NetworkFaultOptions(prng.stream(Decision.OPTIONS, 12, 0));
         workload = workload(prng.stream(Decision.OPTIONS, 11, 0));
         boolean changesMembership = random.nextInt(3) == 0 && prng.seed() >= MEMBERSHIP_SEEDS_FROM;
-        membershipChangeIntervalNs =
-                !changesMembership ? 0 : Prng.logUniform(random, SimTime.SECOND_NS, 10 * SimTime.SECOND_NS);
+        membershipChangeIntervalNs = !changesMembership ? 0 : Prng.logUniform(random, SECOND_NS, 10 * SECOND_NS);
         SplittableRandom watching = prng.stream(Decision.OPTIONS, 14, 0);
         boolean watched = watching.nextInt(4) > 0 && prng.seed() >= WATCH_SEEDS_FROM;
         watches = watched ? new WatchOptions(watching) : null;
@@ -256,8 +258,8 @@ final class ClusterOptions {
                 .batch(256 << random.nextInt(7), batchEvents, 128 << random.nextInt(7))
                 .unsentBytesMax(128 << random.nextInt(10))
                 .catchUpBytes(256 << random.nextInt(6), 256 << random.nextInt(11))
-                .progressIntervalNs(Prng.logUniform(random, 20 * SimTime.MS_NS, 3 * SimTime.SECOND_NS))
-                .restNs(Prng.logUniform(random, 1, SimTime.MS_NS), 2 * SimTime.MS_NS);
+                .progressIntervalNs(Prng.logUniform(random, 20 * MS_NS, 3 * SECOND_NS))
+                .restNs(Prng.logUniform(random, 1, MS_NS), 2 * MS_NS);
     }
 
     boolean injects(ClusterFault fault) {
@@ -277,9 +279,9 @@ final class ClusterOptions {
     @Override
     public String toString() {
         return memberCount + " members, heartbeat " + heartbeatMs + " ms, election " + electionMs + " ms, "
-                + workload.clientCount + " clients, a call each " + thinkNs / SimTime.MS_NS + " ms, a fault each "
-                + calmNs / SimTime.MS_NS + " ms for " + faultDurationNs / SimTime.MS_NS + " ms, down for "
-                + downNs / SimTime.MS_NS + " ms, log kept " + walRetainedBytes + " B, " + networkFaults
+                + workload.clientCount + " clients, a call each " + thinkNs / MS_NS + " ms, a fault each "
+                + calmNs / MS_NS + " ms for " + faultDurationNs / MS_NS + " ms, down for "
+                + downNs / MS_NS + " ms, log kept " + walRetainedBytes + " B, " + networkFaults
                 + (watches == null ? "" : ", " + watches) + (leases == null ? "" : ", " + leases)
                 + (once == null ? "" : ", " + once) + (rotMax == 0 ? "" : ", rot")
                 + (longTurnOneIn == 0 ? "" : ", one duty cycle in " + longTurnOneIn + " is slow")

@@ -1,10 +1,8 @@
 package io.stele.simulator.cluster;
 
-import io.stele.index.KeyIndex;
 import io.stele.server.node.Node;
-import io.stele.storage.file.FileStore;
+import io.stele.simulator.Ports;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerLink;
 import org.agrona.concurrent.NanoClock;
 
@@ -15,31 +13,16 @@ import org.agrona.concurrent.NanoClock;
 public interface ClusterPorts {
     ClusterPorts NO_BUGS = new ClusterPorts() {};
 
-    /**
-     * One process of one member.
-     *
-     * @param member counts from 0
-     * @param bootNumber counts the member's processes from 1
-     */
-    record MemberProcess(int member, int bootNumber) {}
-
-    default FileStore files(FileStore files, MemberProcess process) {
-        return files;
+    /** The hooks that a member has in common with a single node. */
+    default Ports node(int member) {
+        return Ports.NO_BUGS;
     }
 
-    default ClientLink clients(ClientLink link, MemberProcess process) {
+    default PeerLink peers(PeerLink link) {
         return link;
     }
 
-    default PeerLink peers(PeerLink link, MemberProcess process) {
-        return link;
-    }
-
-    default KeyIndex index(KeyIndex index, MemberProcess process) {
-        return index;
-    }
-
-    default NanoClock clock(NanoClock clock, MemberProcess process) {
+    default NanoClock clock(NanoClock clock) {
         return clock;
     }
 
@@ -67,8 +50,5 @@ public interface ClusterPorts {
     }
 
     /** Changes a member's disk after it was corrupted. */
-    default void afterRot(SimDisk disk, MemberProcess process) {}
-
-    /** Changes a member's disk after a crash, before the next start. */
-    default void afterCrash(SimDisk disk, MemberProcess process) {}
+    default void afterRot(SimDisk disk) {}
 }

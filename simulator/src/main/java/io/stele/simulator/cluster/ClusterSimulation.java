@@ -15,13 +15,8 @@ public final class ClusterSimulation {
     /** Seeds from here on have the newest faults. */
     public static final long FIRST_SEED = ClusterOptions.COLD_SEEDS_FROM;
 
-    /** Seeds from here on use every feature, and most of them continuous backup too. */
-    public static final long FIRST_SEED_WITH_BACKUP = ClusterOptions.BACKUP_SEEDS_FROM;
-
     /** Seeds from here on use every feature that clients see. */
     public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
-    /** Seeds from here on have feature levels and authentication, but no label indexes. */
-    public static final long FIRST_SEED_WITH_LEVELS = ClusterOptions.LEVEL_SEEDS_FROM;
 
     private final ClusterWorld world;
     private final Nemesis nemesis;
@@ -55,7 +50,7 @@ public final class ClusterSimulation {
             long seed, ClusterPorts ports, Consumer<String> listener, Consumer<ClusterSimulation> faultPhase) {
         NodeLogs.silence();
         ClusterSimulation simulation = new ClusterSimulation(seed, ports, listener);
-        Violation violation = simulation.run(faultPhase);
+        Violation violation = Violation.of(() -> simulation.run(faultPhase), simulation.world.timeline);
         simulation.world.noteRun();
         return new Verdict(
                 "cluster seed " + seed, violation, simulation.world.timeline.hash(), simulation.world.coverage);
@@ -65,32 +60,22 @@ public final class ClusterSimulation {
         world.runTo(world.time.nanoTime() + world.options.chaosNs);
     }
 
-    private Violation run(Consumer<ClusterSimulation> faultPhase) {
-        try {
-            world.log("cluster of " + world.options);
-            for (SimMember member : world.members) {
-                member.boot();
-            }
-            if (world.options.authChangeNs > 0) {
-                new AuthAdministrator(world).schedule();
-                for (int i = 0; i < AuthUser.COUNT; i++) {
-                    new AuthUser(world, i).schedule();
-                }
-            }
-            Administrator administrator =
-                    world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);
-            faultPhase.accept(this);
-            nemesis.end();
-            world.rollout.finish();
-            new Recovery(world, administrator, world.random(Decision.FAULT, 11)).run();
-            world.answers.checkHistories();
-            return null;
-        } catch (Violation violation) {
-            world.log("VIOLATION " + violation.getMessage());
-            return violation;
-        } catch (RuntimeException | Error e) {
-            world.log("FAILED " + e);
-            return new Violation("no failure without a cause", e.toString(), e);
+    private void run(Consumer<ClusterSimulation> faultPhase) {
+        world.log("cluster of " + world.options);
+        for (SimMember member : world.members) {
+            member.boot();
         }
+        if (world.options.authChangeNs > 0) {
+            new AuthAdministrator(world).schedule();
+            for (int i = 0; i < AuthUser.COUNT; i++) {
+                new AuthUser(world, i).schedule();
+            }
+        }
+        Administrator administrator = world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);
+        faultPhase.accept(this);
+        nemesis.end();
+        world.rollout.finish();
+        new Recovery(world, administrator, world.random(Decision.FAULT, 11)).run();
+        world.answers.checkHistories();
     }
 }

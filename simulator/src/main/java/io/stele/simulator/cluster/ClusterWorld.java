@@ -1,18 +1,17 @@
 package io.stele.simulator.cluster;
 
-import io.stele.server.config.AutoCompaction;
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FrontEndConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
-import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.Joining;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.NodeSettings;
-import io.stele.simulator.ObservedLink;
 import io.stele.simulator.Prng;
+import io.stele.simulator.SimTime;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Timeline;
 import io.stele.simulator.Violation;
@@ -26,24 +25,18 @@ import io.stele.simulator.cluster.check.LockCheck;
 import io.stele.simulator.cluster.check.RaftChecks;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.client.FaceSettings;
-import io.stele.transport.client.HttpAccess;
 import io.stele.transport.peer.sim.SimPeerNetwork;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The members, their network and their clients, all run by one thread. It passes every event to the checks. */
 public final class ClusterWorld {
-    private static final long LEASE_POLL_INTERVAL_NS = 100 * SimTime.MS_NS;
-
-    /** The simulator has no gateway, so of these settings only the bcrypt cost has an effect. */
-    private static final FrontEndConfig CHEAP_BCRYPT =
-            new FrontEndConfig(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false), List.of(), List.of());
+    private static final long LEASE_POLL_INTERVAL_NS = 100 * MS_NS;
 
     final Prng prng;
     final ClusterOptions options;
@@ -92,8 +85,7 @@ public final class ClusterWorld {
         ReferenceModel model =
                 options.once == null ? new ReferenceModel() : new ReferenceModel(options.once.sessionsMax);
         answers = new ClusterReplyCheck(model, prefix, coverage);
-        leases = new LeaseCheck(
-                time, answers.model(), coverage, options.driftPpmMax, options.electionMs * SimTime.MS_NS);
+        leases = new LeaseCheck(time, answers.model(), coverage, options.driftPpmMax, options.electionMs * MS_NS);
         for (int i = 0; i < options.memberCount; i++) {
             String name = "m" + (i + 1);
             initial.add(new InitialMember(name, List.of(new ListenUrl(name, 2380))));
@@ -142,13 +134,7 @@ public final class ClusterWorld {
     }
 
     List<SimMember> up() {
-        List<SimMember> up = new ArrayList<>();
-        for (SimMember member : members) {
-            if (member.isUp()) {
-                up.add(member);
-            }
-        }
-        return up;
+        return members.stream().filter(SimMember::isUp).collect(Collectors.toCollection(ArrayList::new));
     }
 
     Optional<SimMember> anyUp(SplittableRandom random) {
@@ -178,56 +164,20 @@ public final class ClusterWorld {
         return leader;
     }
 
-    void wake(SimMember member, long timeNs) {
-        member.wake(timeNs);
-    }
-
     long nextCorrelationId() {
         return ++lastCorrelationId;
     }
 
     ServerConfig config(SimMember member) {
-        ListenUrl client = new ListenUrl("127.0.0.1", 2379);
         List<ListenUrl> peer = List.of(new ListenUrl(member.name, 2380));
         List<InitialMember> known = new ArrayList<>(initial);
         boolean joins = member.joining != null;
         if (joins) {
             known.add(new InitialMember(member.name, peer));
         }
-        return new ServerConfig(
-                        member.name,
-                        Path.of(member.name),
-                        List.of(client),
-                        List.of(client),
-                        new ClusterConfig("sim", peer, peer, known, joins),
-                        options.heartbeatMs,
-                        ports.electionMs(options.electionMs),
-                        NodeSettings.MAX_REQUEST_BYTES,
-                        ServerConfig.MAX_TXN_OPS_DEFAULT,
-                        ServerConfig.CHECKPOINT_BYTES_DEFAULT,
-                        ServerConfig.WAL_SEGMENT_BYTES_DEFAULT,
-                        0,
-                        1,
-                        ThreadingMode.INVOKER,
-                        AutoCompaction.OFF,
-                        ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                        CHEAP_BCRYPT,
-                        "off")
+        ClusterConfig cluster = new ClusterConfig("sim", peer, peer, known, joins);
+        return NodeSettings.config(member.name, cluster, options.heartbeatMs, ports.electionMs(options.electionMs))
                 .with(builder -> builder.featureLevelMax(ports.featureLevelMax(member.build().reportedLevel)));
-    }
-
-    ObservedLink.Listener listener(SimMember member) {
-        return new ObservedLink.Listener() {
-            @Override
-            public void onAnswerBegun(long correlationId, boolean isLate) {
-                answers.onAnswerBegun(member.node().machine().appliedIndex(), correlationId, isLate);
-            }
-
-            @Override
-            public void onBackPressure() {
-                coverage.note(Sometimes.CLIENT_BACK_PRESSURED);
-            }
-        };
     }
 
     // Events from members
@@ -403,8 +353,7 @@ public final class ClusterWorld {
         long deadlineNs = time.nanoTime() + withinNs;
         while (!condition.getAsBoolean()) {
             if (time.nanoTime() > deadlineNs) {
-                throw new Violation(
-                        "liveness", "not within " + withinNs / SimTime.MS_NS + " ms: " + what + ": " + describe());
+                throw new Violation("liveness", "not within " + withinNs / MS_NS + " ms: " + what + ": " + describe());
             }
             scheduler.takeNext();
         }
@@ -416,19 +365,11 @@ public final class ClusterWorld {
             text.append("\n    ").append(member).append(": ");
             if (member.isUp()) {
                 var node = member.node();
-                text.append(node.raft().role())
-                        .append(" term ")
-                        .append(node.raft().term())
-                        .append(" log ")
-                        .append(node.log().firstIndex())
-                        .append("..")
-                        .append(node.log().lastIndex())
-                        .append(" commit ")
-                        .append(node.raft().commitIndex())
-                        .append(" applied ")
-                        .append(node.machine().appliedIndex())
-                        .append(" members ")
-                        .append(node.raft().membership());
+                text.append(node.raft().role() + " term " + node.raft().term() + " log "
+                        + node.log().firstIndex() + ".." + node.log().lastIndex() + " commit "
+                        + node.raft().commitIndex() + " applied "
+                        + node.machine().appliedIndex() + " members "
+                        + node.raft().membership());
             } else {
                 text.append(member.isGone ? "gone" : "down");
             }
@@ -442,7 +383,7 @@ public final class ClusterWorld {
     }
 
     void noteRun() {
-        coverage.run(turnCount, time.nanoTime() - SimTime.BEGIN_NS);
+        coverage.run(time.nanoTime() - SimTime.BEGIN_NS);
         answers.noteLost();
     }
 

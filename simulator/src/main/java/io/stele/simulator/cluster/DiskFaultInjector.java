@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.simulator.Coverage.Total;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
@@ -57,7 +58,7 @@ final class DiskFaultInjector implements FaultPlan {
         if (operation == DiskOperation.WRITE && !logWritesCount && isSegment(name)) {
             return DiskFault.NONE;
         }
-        world.coverage.portCall();
+        world.coverage.note(Total.PORT_CALLS);
         if (operation == DiskOperation.SYNC && name.startsWith(Superblock.NAME)) {
             voteSynced = true;
         }
@@ -68,7 +69,7 @@ final class DiskFaultInjector implements FaultPlan {
         fault = DiskFault.NONE;
         errorHappened = now == DiskFault.EIO || now == DiskFault.NO_SPACE;
         pageSyncFailed = errorHappened && operation == DiskOperation.SYNC && name.startsWith("pages");
-        world.coverage.fault();
+        world.coverage.note(Total.FAULTS);
         world.log(member.name + ": " + now + " at " + operation + " " + name);
         return now;
     }

@@ -44,7 +44,7 @@ final class HistoryReader implements ConnectedClient {
 
     private void begin() {
         long oldest = Math.max(1, world.answers.model().compactRevision());
-        WatchSpec all = new WatchSpec(new byte[0], NO_END, oldest, true, false, false, false, false);
+        WatchSpec all = WatchSpec.of(new byte[0], NO_END, oldest, true);
         check = new WatchCheck("history of " + member, all, history, world.coverage);
         connection = member.connect();
         member.connectedClients.add(this);

@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.CanonicalReply;
@@ -124,7 +126,7 @@ final class LeaseClient {
             return;
         }
         if (nowNs >= nextRenewalNs) {
-            nextRenewalNs = nowNs + ttl * SimTime.SECOND_NS / 4;
+            nextRenewalNs = nowNs + ttl * SECOND_NS / 4;
             renew();
         }
         switch (random.nextInt(4)) {

@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.backup.agent.Bookmark;
 import io.stele.server.node.Node;
 import io.stele.server.node.backup.BackupContext;
@@ -95,7 +97,7 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
             return;
         }
         long nowNs = world.time.nanoTime();
-        long intervalNs = options.config.intervalMs() * SimTime.MS_NS;
+        long intervalNs = options.config.intervalMs() * MS_NS;
         if (isInjecting() && random.nextInt(STEPS_PER_FAULT) == 0) {
             long untilNs = nowNs + ClusterOptions.around(random, world.options.faultDurationNs + 4 * intervalNs);
             switch (random.nextInt(3)) {
@@ -117,7 +119,6 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
         if (work > 0) {
             wake();
         }
-        world.scheduler.sooner(
-                slot, nowNs + SimTime.MS_NS + member.node().backupAgent().dueNs(intervalNs));
+        world.scheduler.sooner(slot, nowNs + MS_NS + member.node().backupAgent().dueNs(intervalNs));
     }
 }

@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.machine.StateMachine;
 import io.stele.server.node.Node;
 import io.stele.simulator.Decision;
@@ -10,8 +12,8 @@ import java.util.SplittableRandom;
 
 /** Evicts one member's pages, and stands in for its reader threads: their reads end late, in any order, or fail. */
 final class MemberPageCache {
-    private static final long READ_NS = SimTime.MS_NS;
-    private static final long HOLD_NS = 10 * SimTime.MS_NS;
+    private static final long READ_NS = MS_NS;
+    private static final long HOLD_NS = 10 * MS_NS;
     private static final int EVICTIONS_PER_FAILURE = 8;
 
     private record Read(long dueNs, long number, Runnable task) {}
@@ -38,7 +40,7 @@ final class MemberPageCache {
         this.world = world;
         this.member = member;
         random = world.prng.stream(Decision.PAGE_CACHE, member.number, 0);
-        evictionPeriodNs = (5L << random.nextInt(7)) * SimTime.MS_NS;
+        evictionPeriodNs = (5L << random.nextInt(7)) * MS_NS;
         readsPerSlowRead = 4 << random.nextInt(7);
         readSlot = world.scheduler.add(this::endRead);
         evictionSlot = world.scheduler.add(this::evict);
@@ -87,7 +89,7 @@ final class MemberPageCache {
 
     private void startRead(Runnable task) {
         boolean isSlow = !world.isFaultPhaseOver && random.nextInt(readsPerSlowRead) == 0;
-        long delayNs = 1 + random.nextLong(isSlow ? world.options.electionMs * SimTime.MS_NS : READ_NS);
+        long delayNs = 1 + random.nextLong(isSlow ? world.options.electionMs * MS_NS : READ_NS);
         long dueNs = world.time.nanoTime() + delayNs;
         reads.add(new Read(dueNs, readCount++, task));
         world.scheduler.sooner(readSlot, dueNs);

@@ -11,7 +11,7 @@ import io.stele.storage.wal.Superblock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 
 /**
  * Corruption of one member's disk, from its injection until its repair. Meanwhile the member may refuse to start, stop
@@ -55,7 +55,7 @@ final class MemberRot {
         if (damage.contains(".log unreadable")) {
             world.coverage.note(Sometimes.UNREADABLE_WAL_SECTOR);
         }
-        world.ports.afterRot(disk, new ClusterPorts.MemberProcess(member.number, member.bootNumber()));
+        world.ports.afterRot(disk);
         if (isClean()) {
             world.coverage.note(Sometimes.ROT_WITHOUT_EFFECT_IN_CLUSTER);
         } else {
@@ -81,16 +81,8 @@ final class MemberRot {
     }
 
     /** Reads a value from the durable superblock; 0 if there is none. */
-    private static long remembered(SimMember member, ToLongFunction<Superblock> what) {
-        if (!member.disk.names().contains(Superblock.NAME)) {
-            return 0;
-        }
-        SimDisk copy = new SimDisk();
-        copy.replace(Superblock.NAME, member.disk.durableBytes(Superblock.NAME));
-        try (FileStore files = copy.mount();
-                Superblock superblock = Superblock.open(files)) {
-            return what.applyAsLong(superblock);
-        }
+    private static long remembered(SimMember member, Function<Superblock, Long> what) {
+        return member.disk.names().contains(Superblock.NAME) ? member.readDurable(what) : 0;
     }
 
     /** Corrupts any one file, and possibly further places in the WAL and the pages. */

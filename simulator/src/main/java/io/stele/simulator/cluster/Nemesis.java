@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
@@ -73,7 +74,7 @@ final class Nemesis {
         SimMember leaderOrAny = leader == null ? any : leader;
         world.timeline.fold(fault.name());
         if (fault != ClusterFault.CALM) {
-            world.coverage.fault();
+            world.coverage.note(Total.FAULTS);
         }
         switch (fault) {
             case POWER_CUT -> any.powerCut();

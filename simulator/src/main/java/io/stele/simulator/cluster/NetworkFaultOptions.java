@@ -1,5 +1,8 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.simulator.Prng;
 import java.util.SplittableRandom;
 
@@ -26,13 +29,13 @@ final class NetworkFaultOptions {
     final boolean cutsAreSeen;
 
     NetworkFaultOptions(SplittableRandom random) {
-        delayNs = Prng.logUniform(random, 20_000, 10 * SimTime.MS_NS);
-        jitterNs = random.nextBoolean() ? 0 : Prng.logUniform(random, 10_000, 50 * SimTime.MS_NS);
+        delayNs = Prng.logUniform(random, 20_000, 10 * MS_NS);
+        jitterNs = random.nextBoolean() ? 0 : Prng.logUniform(random, 10_000, 50 * MS_NS);
         lost = rate(random, 200_000);
         repeated = rate(random, 300_000);
         flipped = rate(random, 20_000);
         backPressured = rate(random, 100_000);
-        repeatDelayNs = Prng.logUniform(random, 10_000, 20 * SimTime.SECOND_NS);
+        repeatDelayNs = Prng.logUniform(random, 10_000, 20 * SECOND_NS);
         cutsAreSeen = random.nextBoolean();
     }
 

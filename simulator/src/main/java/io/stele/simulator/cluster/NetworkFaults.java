@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
@@ -93,12 +95,12 @@ final class NetworkFaults implements SimPeerFaults {
         if (!isFair && random.nextInt(NetworkFaultOptions.MILLION) < Math.max(options.lost, stormLost)) {
             return -1;
         }
-        long delayNs = isFair ? Math.min(options.delayNs, SimTime.MS_NS) : delayNs(random, isLater);
+        long delayNs = isFair ? Math.min(options.delayNs, MS_NS) : delayNs(random, isLater);
         long nowNs = world.time.nanoTime();
         if (clogUntilNs[link] > nowNs) {
             delayNs += clogUntilNs[link] - nowNs;
         }
-        world.wake(world.memberById(to), nowNs + delayNs);
+        world.memberById(to).wake(nowNs + delayNs);
         return delayNs;
     }
 

@@ -1,5 +1,8 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.machine.index.IndexCatalog;
 import io.stele.membership.Membership;
 import io.stele.simulator.Sometimes;
@@ -19,17 +22,17 @@ import java.util.SplittableRandom;
  */
 final class Recovery {
     /** Exceeds the node's own longest wait, the 30 s timeout of a snapshot transfer. */
-    private static final long TIMEOUT_NS = 90 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 90 * SECOND_NS;
 
     private static final int ELECTIONS = 40;
 
     /** Generous: without repairs, an election takes less than two election timeouts. */
     private static final int ELECTIONS_UNTIL_LED = 10;
 
-    private static final long LED_NS = 2 * SimTime.SECOND_NS;
+    private static final long LED_NS = 2 * SECOND_NS;
 
     /** All leases that are not renewed have expired by then. {@code LeaseCheck} has the exact bound. */
-    private static final long LEASES_NS = 3L * LeaseOptions.TTL_MAX * SimTime.SECOND_NS;
+    private static final long LEASES_NS = 3L * LeaseOptions.TTL_MAX * SECOND_NS;
 
     private final ClusterWorld world;
     private final Administrator administrator;
@@ -139,13 +142,13 @@ final class Recovery {
     }
 
     private void serve(List<SimMember> members) {
-        long withinNs = TIMEOUT_NS + (long) ELECTIONS * world.options.electionMs * SimTime.MS_NS;
+        long withinNs = TIMEOUT_NS + (long) ELECTIONS * world.options.electionMs * MS_NS;
         if (world.options.rotMax == 0) {
-            long ledNs = LED_NS + (long) ELECTIONS_UNTIL_LED * world.options.electionMs * SimTime.MS_NS;
+            long ledNs = LED_NS + (long) ELECTIONS_UNTIL_LED * world.options.electionMs * MS_NS;
             world.runUntil("a leader that commits", ledNs, () -> isLed(members));
         }
         // An election may be under way, and a paused leader keeps its role until it learns of that.
-        long decidedNs = world.time.nanoTime() + 2L * world.options.electionMs * SimTime.MS_NS;
+        long decidedNs = world.time.nanoTime() + 2L * world.options.electionMs * MS_NS;
         world.runUntil("calm", withinNs, () -> world.time.nanoTime() >= decidedNs && isCalm(members));
         List<Call> calls = new ArrayList<>();
         List<ClusterClient> askers = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.check.Messages.decode;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -191,7 +192,7 @@ final class RestoreCheck {
     }
 
     private void cycle() {
-        nowNs += SimTime.MS_NS;
+        nowNs += MS_NS;
         node.nodeAgent().doWork();
         node.syncAgent().doWork();
         node.spaceAgent().doWork();

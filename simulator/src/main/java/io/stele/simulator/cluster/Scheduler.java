@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.simulator.SimTime;
 import java.util.Arrays;
 import java.util.PriorityQueue;
 

@@ -1,24 +1,30 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.consensus.Role;
 import io.stele.index.HeapKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.ObservedLink;
+import io.stele.simulator.Ports;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.cluster.check.DurabilityCheck;
 import io.stele.simulator.cluster.check.LogTracker;
 import io.stele.simulator.workload.Identity;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.wal.Superblock;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
 import io.stele.transport.peer.PeerIdentity;
@@ -27,12 +33,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** One member. Its disk persists, while each start creates a new process and clock. */
 public final class SimMember {
-    private static final long PAGES_PERIOD_NS = 20 * SimTime.MS_NS;
-    private static final long WRITER_PERIOD_NS = 500 * SimTime.MS_NS;
+    private static final long PAGES_PERIOD_NS = 20 * MS_NS;
+    private static final long WRITER_PERIOD_NS = 500 * MS_NS;
 
     public final int number;
     public final String name;
@@ -118,6 +125,16 @@ public final class SimMember {
         return applied;
     }
 
+    /** Reads the superblock as it would be after a power cut. */
+    public <T> T readDurable(Function<Superblock, T> what) {
+        SimDisk copy = new SimDisk();
+        copy.replace(Superblock.NAME, disk.durableBytes(Superblock.NAME));
+        try (FileStore files = copy.mount();
+                Superblock superblock = Superblock.open(files)) {
+            return what.apply(superblock);
+        }
+    }
+
     /** Snapshots installed by all its processes. */
     int installCount() {
         return installCount;
@@ -166,7 +183,7 @@ public final class SimMember {
         SplittableRandom clocks = world.prng.stream(Decision.CLOCK, number, currentBootNumber);
         long driftPpm = driftMax == 0 ? 0 : clocks.nextLong(2 * driftMax + 1) - driftMax;
         clock = new MemberClock(world.time, 1 + clocks.nextLong(1L << 40), driftPpm);
-        idleNs = world.options.heartbeatMs * SimTime.MS_NS / 5;
+        idleNs = world.options.heartbeatMs * MS_NS / 5;
         stalledUntilNs = 0;
         pausedUntilNs = 0;
         lastTurnNs = nowNs;
@@ -174,20 +191,20 @@ public final class SimMember {
         world.log(name + ": boot " + bootNumber + " begins");
         disk.plan(diskFaults);
         world.onOpening(this);
-        ClusterPorts.MemberProcess process = new ClusterPorts.MemberProcess(number, bootNumber);
+        Ports ports = world.ports.node(number);
         SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
-        ObservedLink observed = new ObservedLink(newLink, world.listener(this));
+        ObservedLink observed = new ObservedLink(newLink, world.coverage, this::onAnswerBegun);
         Node opened = Node.open(settings.tune(new NodeContext())
                 .config(world.config(this))
                 .featureLevel(build.supportedLevel)
                 .joining(() -> Optional.ofNullable(joining)
                         .orElseThrow(() -> new IllegalStateException("no member to join through")))
-                .files(world.ports.files(disk.mount(), process))
-                .index(() -> world.ports.index(new HeapKeyIndex(), process))
-                .clients(identity -> world.ports.clients(observed, process))
-                .peers(identity -> world.ports.peers(peers(identity), process))
+                .files(ports.files(disk.mount(), bootNumber))
+                .index(() -> ports.index(new HeapKeyIndex()))
+                .clients(identity -> ports.clients(observed))
+                .peers(identity -> world.ports.peers(peers(identity)))
                 .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
-                .clock(world.ports.clock(clock, process))
+                .clock(world.ports.clock(clock))
                 .backup(backup == null ? null : backup.context())
                 .trace(world.raft.trace(this))
                 .watchLimits(world.options.watchLimits(number))
@@ -223,6 +240,10 @@ public final class SimMember {
                 new DurabilityCheck(this, world.raft, () -> diskFaults.takeVoteSynced()),
                 this,
                 world);
+    }
+
+    private void onAnswerBegun(long correlationId, boolean isLate) {
+        world.answers.onAnswerBegun(node.machine().appliedIndex(), correlationId, isLate);
     }
 
     SimClient connect() {
@@ -333,7 +354,7 @@ public final class SimMember {
         int oneIn = world.options.longTurnOneIn;
         boolean isLong = oneIn > 0 && !world.isFaultPhaseOver && random.nextInt(oneIn) == 0;
         if (isLong) {
-            long atMostNs = world.options.electionMs * SimTime.MS_NS / 4;
+            long atMostNs = world.options.electionMs * MS_NS / 4;
             clock.pass(1 + random.nextLong(atMostNs / 2), atMostNs);
         }
         return isLong;
@@ -348,8 +369,8 @@ public final class SimMember {
     /** The time since the last duty cycle, if that counts as a pause; otherwise 0. */
     private long gapNs() {
         long sinceNs = world.time.nanoTime() - lastTurnNs;
-        long longNs = world.options.electionMs * SimTime.MS_NS / 2;
-        return sinceNs > longNs + longNs * world.options.driftPpmMax / 1_000_000 + SimTime.MS_NS ? sinceNs : 0;
+        long longNs = world.options.electionMs * MS_NS / 2;
+        return sinceNs > longNs + longNs * world.options.driftPpmMax / 1_000_000 + MS_NS ? sinceNs : 0;
     }
 
     /** The total time for which this process has been paused. */
@@ -452,14 +473,14 @@ public final class SimMember {
     }
 
     private void end(String how, Runnable onDisk) {
-        world.coverage.crash();
+        world.coverage.note(Total.CRASHES);
         if (!isClosing) {
             world.onEnding(this);
         }
         world.log(name + ": " + how);
         forget();
         onDisk.run();
-        world.ports.afterCrash(disk, new ClusterPorts.MemberProcess(number, bootNumber));
+        world.ports.node(number).afterCrash(disk);
         disk.quota(Long.MAX_VALUE);
         world.onEnded(this);
     }

@@ -2,6 +2,7 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.check.Messages.decode;
 
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
@@ -123,25 +124,15 @@ final class WatchClient implements ConnectedClient {
     }
 
     boolean isCaughtUp() {
-        for (Watch watch : watches) {
-            if (!watch.isOpen || !watch.check.isCaughtUp()) {
-                return false;
-            }
-        }
-        return true;
+        return watches.stream().allMatch(watch -> watch.isOpen && watch.check.isCaughtUp());
     }
 
     String describe() {
         StringBuilder text = new StringBuilder("\n    watcher " + number + " at " + member);
         for (Watch watch : watches) {
-            text.append("\n      ")
-                    .append(watch.check)
-                    .append(" of ")
-                    .append(watch.spec)
-                    .append(watch.isOpen ? " open" : watch.isRequested ? " requested" : " closed")
-                    .append(" next ")
-                    .append(watch.check.next())
-                    .append(watch.check.isCaughtUp() ? "" : ", behind");
+            String state = watch.isOpen ? " open" : watch.isRequested ? " requested" : " closed";
+            text.append("\n      " + watch.check + " of " + watch.spec + state + " next " + watch.check.next());
+            text.append(watch.check.isCaughtUp() ? "" : ", behind");
         }
         return text.toString();
     }
@@ -453,7 +444,7 @@ final class WatchClient implements ConnectedClient {
             if (watch == null) {
                 throw protocol("events for watch " + watchId + ", which does not exist");
             }
-            world.coverage.event(frame.events().size());
+            world.coverage.add(Total.EVENTS, frame.events().size());
             watch.check.onEvents(frame, memberRevisions);
         }
     }

@@ -22,10 +22,6 @@ final class Alarms {
         }
     }
 
-    boolean refuses(Op op) {
-        return error(op) != null;
-    }
-
     ApiError error(Op op) {
         if (!corrupt.isEmpty() && changes(op)) {
             return ApiError.CORRUPT;

@@ -4,9 +4,7 @@ import io.stele.machine.RequestSize;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.check.Change;
-import io.stele.simulator.check.Reference;
 import io.stele.transport.ApiError;
-import io.stele.transport.ReplySplitter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -22,7 +20,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The expected reply to every request, by etcd's rules. It favours clarity over speed, and shares only the message
  * codecs with the server's state machine.
  */
-public final class ReferenceModel implements Reference {
+public final class ReferenceModel {
+    /** Identifies the state between two commands, for reading it later. */
+    public record Moment(long revision, long compactRevision, long commandCount) {}
+
     private static final int TXN_OPERATIONS_MAX = 128;
     private static final long LEASE_TTL_MIN = 2;
     private static final int ORDER_NONE = 0;
@@ -61,61 +62,52 @@ public final class ReferenceModel implements Reference {
         sessions = new SessionModel(sessionsMax);
     }
 
-    @Override
+    /** Records the ID of the session that an entry opened. False if that conflicts with an earlier record. */
     public boolean nameSession(long logIndex, long sessionId) {
         return sessions.name(logIndex, sessionId);
     }
 
-    @Override
+    /** Authentication was enabled: the sessions opened so far belong to no user and cannot be used any more. */
     public void disownSessions() {
         sessions.disownUpTo(entryIndex);
     }
 
-    @Override
     public long revision() {
         return keys.revision;
     }
 
-    @Override
     public long compactRevision() {
         return keys.compactRevision;
     }
 
-    @Override
+    /** Sets the log index and term of the next request to apply. */
     public void beginEntry(long logIndex, long term) {
         entryIndex = logIndex;
         entryTerm = term;
     }
 
-    @Override
+    /** Applies a committed request, and returns its reply in {@link CanonicalReply}'s canonical form. */
     public byte[] apply(byte[] request) {
         keys.commandCount++;
         SessionSequence numbers = SessionSequence.of(request);
         if (numbers == null) {
             return executeRequest(request);
         }
-        switch (sessions.lookUp(numbers)) {
+        return switch (sessions.lookUp(numbers)) {
             case NEW -> {
                 byte[] answer = executeRequest(request);
                 sessions.remember(numbers, answer, entryIndex);
-                return answer;
+                yield answer;
             }
-            case REPEATED -> {
-                return repeat(numbers, request);
-            }
-            case OVERTAKEN -> {
-                return refused(request, ApiError.SEQUENCE_OVERTAKEN);
-            }
-            case UNKNOWN -> {
-                return refused(request, ApiError.SESSION_NOT_FOUND);
-            }
-        }
-        throw new AssertionError();
+            case REPEATED -> repeat(numbers, request);
+            case OVERTAKEN -> refused(request, ApiError.SEQUENCE_OVERTAKEN);
+            case UNKNOWN -> refused(request, ApiError.SESSION_NOT_FOUND);
+        };
     }
 
     /** The original reply, if it was short enough for the session to store. */
     private byte[] repeat(SessionSequence numbers, byte[] request) {
-        long correlationId = ReplySplitter.correlationId(new UnsafeBuffer(request), 0);
+        long correlationId = CanonicalReply.correlationId(request);
         byte[] first = sessions.answer(numbers);
         if (first == null) {
             reply.replyLost(correlationId);
@@ -125,16 +117,13 @@ public final class ReferenceModel implements Reference {
     }
 
     private byte[] refused(byte[] request, ApiError error) {
-        reply.error(ReplySplitter.correlationId(new UnsafeBuffer(request), 0), error);
+        reply.error(CanonicalReply.correlationId(request), error);
         return CanonicalReply.canonical(List.of(reply.take()));
     }
 
     private byte[] executeRequest(byte[] request) {
-        Op op = reader.read(request);
-        if (!alarms.refuses(op)) {
-            return answer(request);
-        }
-        return refused(request, alarms.error(op));
+        ApiError error = alarms.error(reader.read(request));
+        return error == null ? answer(request) : refused(request, error);
     }
 
     private byte[] answer(byte[] request) {
@@ -143,7 +132,7 @@ public final class ReferenceModel implements Reference {
 
     /** Executes a valid request. Unlike the canonical form, the reply has the revisions of nested replies. */
     byte[] exactAnswer(byte[] request) {
-        long correlationId = ReplySplitter.correlationId(new UnsafeBuffer(request), 0);
+        long correlationId = CanonicalReply.correlationId(request);
         Op op = reader.read(request);
         next = keys.revision + 1;
         changed = false;
@@ -156,7 +145,7 @@ public final class ReferenceModel implements Reference {
         return reply.take();
     }
 
-    @Override
+    /** Whether a request is read-only in every state. */
     public boolean isRead(byte[] request) {
         Op op = reader.read(request);
         return op instanceof Op.Txn txn
@@ -169,8 +158,10 @@ public final class ReferenceModel implements Reference {
                         || op instanceof Op.Leases;
     }
 
-    /** A transaction that reads nothing needs no read index. */
-    @Override
+    /**
+     * Whether a member may serve the read from its own state, without a read index. A transaction that reads nothing
+     * needs none.
+     */
     public boolean isLocal(byte[] request) {
         Op op = reader.read(request);
         if (op instanceof Op.Txn txn) {
@@ -185,23 +176,23 @@ public final class ReferenceModel implements Reference {
         return op instanceof Op.Range range && range.serializable();
     }
 
-    @Override
+    /** The reply to a read-only request. */
     public byte[] read(byte[] request) {
         assert isRead(request);
         return answer(request);
     }
 
-    @Override
+    /** The reply when {@code revision} was the newest, with the current leases and compact revision. */
     public byte[] readAsOf(byte[] request, long revision) {
         return readAt(request, new Moment(revision, keys.compactRevision, Long.MAX_VALUE));
     }
 
-    @Override
+    /** The state as it is now. */
     public Moment moment() {
         return new Moment(keys.revision, keys.compactRevision, keys.commandCount);
     }
 
-    @Override
+    /** The reply to a read-only request at an earlier moment. */
     public byte[] readAt(byte[] request, Moment moment) {
         Moment now = moment();
         keys.revision = moment.revision();
@@ -218,7 +209,7 @@ public final class ReferenceModel implements Reference {
         }
     }
 
-    @Override
+    /** The reply to a request that fails validation before it is proposed; null for a valid request. */
     public byte[] refusal(byte[] request) {
         return refusal(request, TXN_OPERATIONS_MAX);
     }
@@ -454,17 +445,16 @@ public final class ReferenceModel implements Reference {
         return keys;
     }
 
-    @Override
     public boolean hasLease(long leaseId) {
         return keys.hasLease(leaseId);
     }
 
-    @Override
+    /** Whether a label index covered the range then. */
     public boolean isIndexed(byte[] key, byte[] end, Moment moment) {
         return indexes.covers(key, end, moment.commandCount());
     }
 
-    @Override
+    /** All changes so far, in order. */
     public List<Change> changes() {
         return changes;
     }

@@ -19,23 +19,22 @@ public final class Scripts {
 
     /** Every script. */
     public static List<Script> all() {
-        List<Script> scripts = new ArrayList<>();
-        scripts.add(firstBoot());
-        scripts.add(putStream());
-        scripts.add(groupCommit());
-        scripts.add(overwriteAndCheckpoint());
-        scripts.add(segmentRoll());
-        scripts.add(segmentRecycling());
-        scripts.add(compaction());
-        scripts.add(deleteRange());
-        scripts.add(nestedTxn());
-        scripts.add(leases());
-        scripts.add(largeValues());
-        scripts.add(restartTwice());
-        scripts.add(checkpointDuringLoad());
-        scripts.add(spaceShrink());
-        scripts.add(refusals());
-        return scripts;
+        return List.of(
+                firstBoot(),
+                putStream(),
+                groupCommit(),
+                overwriteAndCheckpoint(),
+                segmentRoll(),
+                segmentRecycling(),
+                compaction(),
+                deleteRange(),
+                nestedTxn(),
+                leases(),
+                largeValues(),
+                restartTwice(),
+                checkpointDuringLoad(),
+                spaceShrink(),
+                refusals());
     }
 
     public static Script named(String name) {
@@ -48,9 +47,7 @@ public final class Scripts {
     }
 
     private static NodeSettings noCheckpoints() {
-        NodeSettings settings = new NodeSettings();
-        settings.checkpointBytes = 1 << 30;
-        return settings;
+        return checkpointEvery(1 << 30);
     }
 
     private static NodeSettings checkpointEvery(int bytes) {
@@ -59,12 +56,8 @@ public final class Scripts {
         return settings;
     }
 
-    private static Script script(String name, NodeSettings settings, List<Consumer<Actor>> commands) {
-        return new Script(name, settings, commands);
-    }
-
     private static Script firstBoot() {
-        return script(
+        return new Script(
                 "first-boot",
                 noCheckpoints(),
                 List.of(
@@ -79,7 +72,7 @@ public final class Scripts {
             String key = "k" + i % 7;
             commands.add(a -> a.put(key, 60).await());
         }
-        return script("put-stream", noCheckpoints(), commands);
+        return new Script("put-stream", noCheckpoints(), commands);
     }
 
     private static Script groupCommit() {
@@ -92,7 +85,7 @@ public final class Scripts {
                 a.nodeOnly(2).as(1).put("late" + batch, 20).nodeOnly(1).await();
             });
         }
-        return script("group-commit", noCheckpoints(), commands);
+        return new Script("group-commit", noCheckpoints(), commands);
     }
 
     private static Script overwriteAndCheckpoint() {
@@ -101,7 +94,7 @@ public final class Scripts {
             commands.add(times(8, (a, j) -> a.put("o" + j, 150)));
             commands.add(a -> a.await().idle(ROUNDS_FOR_CHECKPOINT));
         }
-        return script("overwrite-checkpoint", checkpointEvery(1000), commands);
+        return new Script("overwrite-checkpoint", checkpointEvery(1000), commands);
     }
 
     private static Script segmentRoll() {
@@ -111,7 +104,7 @@ public final class Scripts {
             commands.add(times(4, (a, j) -> a.put("r" + batch + j, 500)));
             commands.add(Actor::await);
         }
-        return script("segment-roll", noCheckpoints(), commands);
+        return new Script("segment-roll", noCheckpoints(), commands);
     }
 
     private static Script segmentRecycling() {
@@ -120,7 +113,7 @@ public final class Scripts {
             commands.add(times(6, (a, j) -> a.put("c" + j, 700)));
             commands.add(a -> a.await().idle(ROUNDS_FOR_CHECKPOINT));
         }
-        return script("segment-recycling", checkpointEvery(4000), commands);
+        return new Script("segment-recycling", checkpointEvery(4000), commands);
     }
 
     private static Script compaction() {
@@ -131,7 +124,7 @@ public final class Scripts {
             commands.add(a -> a.compact(3).await());
             commands.add(a -> a.idle(ROUNDS_FOR_CHECKPOINT));
         }
-        return script("compaction", checkpointEvery(1500), commands);
+        return new Script("compaction", checkpointEvery(1500), commands);
     }
 
     private static Script deleteRange() {
@@ -141,7 +134,7 @@ public final class Scripts {
             commands.add(a -> a.await().delete("dc", "dp").await());
             commands.add(a -> a.idle(ROUNDS_FOR_CHECKPOINT).delete("d", "\0").await());
         }
-        return script("delete-range", checkpointEvery(2500), commands);
+        return new Script("delete-range", checkpointEvery(2500), commands);
     }
 
     private static Script nestedTxn() {
@@ -165,7 +158,7 @@ public final class Scripts {
                     .await());
             commands.add(a -> a.idle(3));
         }
-        return script("nested-txn", checkpointEvery(1500), commands);
+        return new Script("nested-txn", checkpointEvery(1500), commands);
     }
 
     private static Script leases() {
@@ -177,7 +170,7 @@ public final class Scripts {
             commands.add(a -> a.idle(ROUNDS_FOR_CHECKPOINT));
             commands.add(a -> a.revoke(2).await());
         }
-        return script("leases", checkpointEvery(1200), commands);
+        return new Script("leases", checkpointEvery(1200), commands);
     }
 
     private static Script largeValues() {
@@ -186,11 +179,11 @@ public final class Scripts {
             commands.add(a -> a.put("big", 20_000).put("small", 5).await());
             commands.add(a -> a.put("big2", 9_000).await().idle(ROUNDS_FOR_CHECKPOINT));
         }
-        return script("large-values", checkpointEvery(25_000), commands);
+        return new Script("large-values", checkpointEvery(25_000), commands);
     }
 
     private static Script restartTwice() {
-        return script(
+        return new Script(
                 "restart-twice",
                 checkpointEvery(1500),
                 List.of(
@@ -212,13 +205,13 @@ public final class Scripts {
             commands.add(a -> a.nodeOnly(1).idle(1));
         }
         commands.add(Actor::await);
-        return script("checkpoint-during-load", checkpointEvery(900), commands);
+        return new Script("checkpoint-during-load", checkpointEvery(900), commands);
     }
 
     private static Script spaceShrink() {
         NodeSettings settings = checkpointEvery(30_000);
         settings.pageRegionBytes = 64 * 1024;
-        return script(
+        return new Script(
                 "space-shrink",
                 settings,
                 List.of(
@@ -233,7 +226,7 @@ public final class Scripts {
     }
 
     private static Script refusals() {
-        return script(
+        return new Script(
                 "refusals",
                 checkpointEvery(600),
                 List.of(

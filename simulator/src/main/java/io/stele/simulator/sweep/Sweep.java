@@ -1,5 +1,6 @@
 package io.stele.simulator.sweep;
 
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Ports;
 import io.stele.simulator.Prng;
@@ -52,7 +53,7 @@ public final class Sweep {
         if (!undisturbed.passed()) {
             throw undisturbed.violation();
         }
-        return undisturbed.coverage().portCallCount();
+        return undisturbed.coverage().count(Total.PORT_CALLS);
     }
 
     /** The number of runs per call, with {@code tearSeeds} runs for each fault that has a random outcome. */
@@ -69,17 +70,7 @@ public final class Sweep {
     /** Runs the script once. */
     public Verdict run(Point point) {
         World world = new World(script.settings(), ports, CLIENTS, listener);
-        Violation violation = null;
-        try {
-            logPoint(world, point);
-        } catch (Violation e) {
-            violation = e;
-        } catch (RuntimeException | Error e) {
-            violation = new Violation("no failure without a cause", e.toString(), e);
-        }
-        if (violation != null) {
-            world.timeline.log("VIOLATION " + violation.getMessage());
-        }
+        Violation violation = Violation.of(() -> logPoint(world, point), world.timeline);
         return world.verdict(script.name() + " " + point, violation);
     }
 

@@ -1,11 +1,12 @@
 package io.stele.simulator.workload;
 
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.simulator.Prng;
 import java.util.SplittableRandom;
 
 /** The lease clients that a seed selects. */
 public final class LeaseOptions {
-    private static final long MS_NS = 1_000_000L;
     private static final int TTL_MIN = 2;
 
     /** The longest that any lease lives without being renewed, in seconds. */

@@ -1,11 +1,12 @@
 package io.stele.simulator.workload;
 
+import static io.stele.simulator.SimTime.MS_NS;
+
 import io.stele.simulator.Prng;
 import java.util.SplittableRandom;
 
 /** The watch clients that a seed selects. */
 public final class WatchOptions {
-    private static final long MS_NS = 1_000_000L;
 
     public final int clientCount;
     public final int watchesMax;

@@ -30,17 +30,9 @@ public record WatchSpec(
     private static final byte[] FIRST_KEY = {0};
     private static final byte[] NO_END = {0};
 
-    /** A watch without a selector. */
-    public WatchSpec(
-            byte[] key,
-            byte[] end,
-            long start,
-            boolean previous,
-            boolean progressNotify,
-            boolean noPut,
-            boolean noDelete,
-            boolean requireLeader) {
-        this(key, end, start, previous, progressNotify, noPut, noDelete, requireLeader, null);
+    /** A watch without filters, progress notifications or a selector. */
+    public static WatchSpec of(byte[] key, byte[] end, long start, boolean previous) {
+        return new WatchSpec(key, end, start, previous, false, false, false, false, null);
     }
 
     /** The same options for a selector watch of keys that an index may cover. */
@@ -64,7 +56,7 @@ public record WatchSpec(
         byte[] end = RequestWriter.NO_BYTES;
         switch (random.nextInt(9)) {
             case 0 -> end = NO_END;
-            case 1 -> end = beyond(key);
+            case 1 -> end = Workload.prefixEnd(key);
             case 2 -> end = Workload.key(random.nextInt(keyCount));
             case 3, 4, 5 -> {
                 key = random.nextBoolean() ? FIRST_KEY : RequestWriter.NO_BYTES;
@@ -82,13 +74,8 @@ public record WatchSpec(
                 random.nextBoolean(),
                 random.nextInt(8) == 0,
                 random.nextInt(8) == 0,
-                random.nextInt(4) == 0);
-    }
-
-    private static byte[] beyond(byte[] prefix) {
-        byte[] end = prefix.clone();
-        end[end.length - 1]++;
-        return end;
+                random.nextInt(4) == 0,
+                null);
     }
 
     private static long start(SplittableRandom random, long revision, long compactRevision) {
@@ -139,11 +126,6 @@ public record WatchSpec(
         }
         return Arrays.compareUnsigned(firstKey(), other) <= 0
                 && (Arrays.equals(end, NO_END) || Arrays.compareUnsigned(other, end) < 0);
-    }
-
-    /** A key in readable form. */
-    public static String nameOf(byte[] key) {
-        return Workload.name(key);
     }
 
     @Override

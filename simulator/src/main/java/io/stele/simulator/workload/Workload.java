@@ -261,16 +261,17 @@ public final class Workload {
     }
 
     private byte[] rangeEnd(byte[] from) {
-        int choice = random.nextInt(6);
-        if (choice == 0) {
-            return NO_END;
-        }
-        if (choice == 1) {
-            byte[] end = from.clone(); // the prefix
-            end[end.length - 1]++;
-            return end;
-        }
-        return key();
+        return switch (random.nextInt(6)) {
+            case 0 -> NO_END;
+            case 1 -> prefixEnd(from);
+            default -> key();
+        };
+    }
+
+    static byte[] prefixEnd(byte[] prefix) {
+        byte[] end = prefix.clone();
+        end[end.length - 1]++;
+        return end;
     }
 
     /** Keeps deletes away from the keys of exactly-once clients, which rely on being the only writer. */
@@ -305,7 +306,7 @@ public final class Workload {
     }
 
     /** A key in readable form. */
-    static String name(byte[] key) {
+    public static String name(byte[] key) {
         StringBuilder name = new StringBuilder();
         for (int i = 0; i < Math.min(key.length, 12); i++) {
             name.append(key[i] > ' ' && key[i] < 127 ? String.valueOf((char) key[i]) : String.format("\\%02x", key[i]));

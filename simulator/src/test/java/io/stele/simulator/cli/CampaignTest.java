@@ -36,7 +36,7 @@ class CampaignTest {
 
     private static Verdict run(long seed) {
         Coverage coverage = new Coverage();
-        coverage.run(1, 1);
+        coverage.run(1);
         Violation violation = seed % 4 == 0 ? new Violation("durability", "lost " + seed) : null;
         return new Verdict("seed " + seed, violation, 0, coverage);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.simulator.Coverage;
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import java.util.List;
@@ -36,7 +37,7 @@ class ClusterSeedsTest {
         for (int i = 0; i < QUICK_SEEDS; i++) {
             total.add(run(seed(i)));
         }
-        assertTrue(total.entryCount() > 0 && total.answerCount() > 0 && total.crashCount() > 0);
+        assertTrue(total.count(Total.ENTRIES) > 0 && total.count(Total.ANSWERS) > 0 && total.count(Total.CRASHES) > 0);
     }
 
     @Test
@@ -44,10 +45,10 @@ class ClusterSeedsTest {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldViolateNothingAndReachEverySituation() {
         Coverage total = new Coverage();
-        while (total.runCount() < SEEDS
-                || (total.runCount() < SEEDS_MAX
+        while (total.count(Total.RUNS) < SEEDS
+                || (total.count(Total.RUNS) < SEEDS_MAX
                         && !total.never(Sometimes.Scope.CLUSTER).isEmpty())) {
-            total.add(run(seed(QUICK_SEEDS + total.runCount())));
+            total.add(run(seed(QUICK_SEEDS + total.count(Total.RUNS))));
         }
         check(total);
     }
@@ -57,21 +58,19 @@ class ClusterSeedsTest {
     }
 
     private static Coverage run(long seed) {
-        Verdict first = ClusterSimulation.run(seed);
-        assertTrue(first.passed(), first.name() + ": " + first.violation());
+        Verdict first = Seeds.run(seed);
         if (seed % TWICE_ONE_IN == 0) {
-            assertEquals(
-                    first.traceHash(), ClusterSimulation.run(seed).traceHash(), "two runs of seed " + seed + " differ");
+            assertEquals(first.traceHash(), Seeds.run(seed).traceHash(), "two runs of seed " + seed + " differ");
         }
         return first.coverage();
     }
 
     private static void check(Coverage total) {
-        assertTrue(total.entryCount() >= ENTRIES_MIN, "entries checked: " + total.entryCount());
-        assertTrue(total.answerCount() >= ANSWERS_MIN, "answers checked: " + total.answerCount());
-        assertTrue(total.eventCount() >= EVENTS_MIN, "events checked: " + total.eventCount());
-        assertTrue(total.crashCount() >= CRASHES_MIN, "crashes: " + total.crashCount());
-        double minutes = total.simulatedNs() / 60e9;
+        assertTrue(total.count(Total.ENTRIES) >= ENTRIES_MIN, "entries checked: " + total.count(Total.ENTRIES));
+        assertTrue(total.count(Total.ANSWERS) >= ANSWERS_MIN, "answers checked: " + total.count(Total.ANSWERS));
+        assertTrue(total.count(Total.EVENTS) >= EVENTS_MIN, "events checked: " + total.count(Total.EVENTS));
+        assertTrue(total.count(Total.CRASHES) >= CRASHES_MIN, "crashes: " + total.count(Total.CRASHES));
+        double minutes = total.count(Total.SIMULATED_NS) / 60e9;
         assertTrue(minutes >= SIMULATED_MINUTES_MIN, "minutes simulated: " + minutes);
         List<Sometimes> never = total.never(Sometimes.Scope.CLUSTER);
         assertTrue(never.isEmpty(), "never reached: " + never);

@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -7,10 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.cli.LogSetup;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.simulator.Decision;
-import io.stele.simulator.Prng;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
@@ -30,11 +30,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PlannedTransferTest {
     private static final int SEEDS = Integer.getInteger("transfer.seeds", 12);
 
-    /** With a shorter timeout, the simulated disks alone would cause elections. */
-    private static final int ELECTION_MS_MIN = 400;
-
-    private static final long TIMEOUT_NS = 20 * SimTime.SECOND_NS;
-    private static final long LOAD_NS = 40 * SimTime.MS_NS;
+    private static final long TIMEOUT_NS = 20 * SECOND_NS;
+    private static final long LOAD_NS = 40 * MS_NS;
     private static final int CALLS_MIN = 30;
 
     enum Cause {
@@ -47,20 +44,10 @@ class PlannedTransferTest {
     @ParameterizedTest
     @EnumSource
     void shouldFailNoRequest(Cause cause) {
-        LogSetup.level("off");
-        long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
-        for (int runs = 0; runs < SEEDS; seed++) {
-            Prng prng = new Prng(seed);
-            ClusterOptions options = new ClusterOptions(prng);
-            if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
-                runs++;
-                try {
-                    new Run(new ClusterWorld(prng, options, ClusterPorts.NO_BUGS, null)).check(cause);
-                } catch (RuntimeException | AssertionError e) {
-                    throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
-                }
-            }
-        }
+        Seeds.onQuietClusters(SEEDS, world -> {
+            new Run(world).check(cause);
+            return true;
+        });
     }
 
     private static final class Run {
@@ -97,7 +84,7 @@ class PlannedTransferTest {
             long deadlineNs = world.time.nanoTime() + TIMEOUT_NS;
             while (world.leader() == null || world.leader() == leader) {
                 assertTrue(world.time.nanoTime() < deadlineNs, "no successor");
-                load(SimTime.MS_NS);
+                load(MS_NS);
             }
             load(LOAD_NS);
             world.runUntil("answers", TIMEOUT_NS, () -> clients.stream().allMatch(ClusterClient::isQuiet));
@@ -112,17 +99,8 @@ class PlannedTransferTest {
         }
 
         private void start() {
-            world.isFaultPhaseOver = true;
-            world.networkFaults.clear();
-            world.settleClients();
-            world.members.forEach(SimMember::boot);
-            world.runUntil(
-                    "readiness",
-                    TIMEOUT_NS,
-                    () -> world.members.stream()
-                            .allMatch(member -> member.node().status().ready()));
-            world.runTo(
-                    world.time.nanoTime() + 6 * SimTime.SECOND_NS); // the strict reconfiguration check waits for 5 s
+            Seeds.bootAll(world, TIMEOUT_NS);
+            world.runTo(world.time.nanoTime() + 6 * SECOND_NS); // the strict reconfiguration check waits for 5 s
             for (SimMember member : world.members) {
                 ClusterClient client = ClusterClient.passive(world, 100 + member.number);
                 client.connect(member);
@@ -144,7 +122,7 @@ class PlannedTransferTest {
                             reads ? new RequestWriter().get(key) : new RequestWriter().put(key, value, 0, 0);
                     calls.add(client.send(request, (reads ? "get at " : "put at ") + client.member()));
                 }
-                world.runTo(world.time.nanoTime() + ClusterOptions.around(random, SimTime.MS_NS / 2));
+                world.runTo(world.time.nanoTime() + ClusterOptions.around(random, MS_NS / 2));
             }
         }
 
@@ -164,12 +142,12 @@ class PlannedTransferTest {
             long deadlineNs = world.time.nanoTime() + TIMEOUT_NS;
             while (leader.node().status().leads()) {
                 assertTrue(world.time.nanoTime() < deadlineNs, "the transfer does not end");
-                load(SimTime.MS_NS);
+                load(MS_NS);
             }
             stopping = leader;
             while (!clients.get(leader.number).isQuiet()) {
                 assertTrue(world.time.nanoTime() < deadlineNs, "the leader's own client gets no answer");
-                load(SimTime.MS_NS);
+                load(MS_NS);
             }
             leader.close();
         }
@@ -184,7 +162,7 @@ class PlannedTransferTest {
             long deadlineNs = world.time.nanoTime() + TIMEOUT_NS;
             byte[] reply = null;
             while (reply == null && world.time.nanoTime() < deadlineNs) {
-                load(SimTime.MS_NS);
+                load(MS_NS);
                 reply = connection.receive();
             }
             assertNotNull(reply, "the administrator's request");

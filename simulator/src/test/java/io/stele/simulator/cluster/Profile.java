@@ -1,5 +1,8 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.simulator.Prng;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import java.util.function.Predicate;
@@ -20,23 +23,22 @@ public enum Profile {
     FEW_KEYS(options -> options.workload.keyCount < 10 && options.workload.clientCount > 3),
     CRASHES(options -> options.injects(ClusterFault.POWER_CUT)
             && options.injects(ClusterFault.CRASH_AT_CALL)
-            && options.downNs < SimTime.SECOND_NS / 2),
+            && options.downNs < SECOND_NS / 2),
     ELECTIONS(options -> options.injects(ClusterFault.ISOLATE_LEADER)
             && options.injects(ClusterFault.PAUSE_LEADER)
-            && options.faultDurationNs > 2L * options.electionMs * SimTime.MS_NS
+            && options.faultDurationNs > 2L * options.electionMs * MS_NS
             && options.electionMs < 300),
     /** Slow fsyncs keep forwarded requests pending while their senders restart. */
     QUICK_RESTARTS(options -> options.injects(ClusterFault.KILL)
             && options.injects(ClusterFault.DISK_STALL)
-            && options.faultDurationNs > SimTime.SECOND_NS
-            && options.downNs < SimTime.SECOND_NS / 5),
+            && options.faultDurationNs > SECOND_NS
+            && options.downNs < SECOND_NS / 5),
     REPEATED_FRAMES(options -> options.networkFaults.repeated > NetworkFaultOptions.MILLION / 20),
     SNAPSHOTS(options -> options.walRetainedBytes == 0
             && options.injects(ClusterFault.POWER_CUT)
             && options.injects(ClusterFault.CLEAN_STOP)
-            && options.thinkNs < 60 * SimTime.MS_NS),
-    MEMBERSHIP(options ->
-            options.membershipChangeIntervalNs > 0 && options.membershipChangeIntervalNs < 2 * SimTime.SECOND_NS),
+            && options.thinkNs < 60 * MS_NS),
+    MEMBERSHIP(options -> options.membershipChangeIntervalNs > 0 && options.membershipChangeIntervalNs < 2 * SECOND_NS),
     WATCHES(options ->
             options.watches != null && options.watches.clientCount > 1 && options.watches.readPauseOneIn > 0),
     WATCHED_COMPACTIONS(options -> options.watches != null
@@ -48,24 +50,21 @@ public enum Profile {
             && options.leases.clientCount == 4
             && options.leases.revokeOneIn > 0
             && options.leases.revokeOneIn < 30
-            && options.leases.thinkNs < 70 * SimTime.MS_NS),
+            && options.leases.thinkNs < 70 * MS_NS),
     LEASES(options -> options.leases != null && options.leases.clientCount > 2),
     LEASES_ON_STALLED_DISKS(options -> options.leases != null
             && options.injects(ClusterFault.DISK_STALL)
             && options.injects(ClusterFault.PAUSE_LEADER)
-            && options.faultDurationNs > SimTime.SECOND_NS),
+            && options.faultDurationNs > SECOND_NS),
     LEASE_CHECKPOINTS(options -> options.leases != null && options.leaseCheckpointMs < 1500),
     SESSIONS(options -> options.once != null && options.once.secondOneIn > 0 && options.once.giveUpOneIn > 0),
     ROT(options -> options.injects(ClusterFault.ROT)
             && !options.injects(ClusterFault.LOST_DISK)
             && options.watches != null
-            && options.downNs < SimTime.SECOND_NS / 2),
-    LOST_DISKS(options -> options.memberCount == 3
-            && options.injects(ClusterFault.LOST_DISK)
-            && options.downNs < SimTime.SECOND_NS / 2),
-    UPGRADES(options -> options.memberCount == 3
-            && options.rolloutNs > 600 * SimTime.MS_NS
-            && options.downNs < SimTime.SECOND_NS / 2),
+            && options.downNs < SECOND_NS / 2),
+    LOST_DISKS(options ->
+            options.memberCount == 3 && options.injects(ClusterFault.LOST_DISK) && options.downNs < SECOND_NS / 2),
+    UPGRADES(options -> options.memberCount == 3 && options.rolloutNs > 600 * MS_NS && options.downNs < SECOND_NS / 2),
     AUTH(options -> options.authChangeNs > 0 && options.rolloutNs == 0);
 
     /** Moves every search to other seeds, to check that no test depends on a particular one. */
@@ -89,9 +88,9 @@ public enum Profile {
 
     private static boolean isShortWithManyFaults(ClusterOptions options) {
         return options.memberCount >= 3
-                && options.chaosNs > 6 * SimTime.SECOND_NS
-                && options.chaosNs < 20 * SimTime.SECOND_NS
-                && options.calmNs < SimTime.SECOND_NS
-                && options.thinkNs > 25 * SimTime.MS_NS;
+                && options.chaosNs > 6 * SECOND_NS
+                && options.chaosNs < 20 * SECOND_NS
+                && options.calmNs < SECOND_NS
+                && options.thinkNs > 25 * MS_NS;
     }
 }

@@ -1,13 +1,13 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.FeatureLevel;
-import io.stele.server.cli.LogSetup;
 import io.stele.simulator.Decision;
-import io.stele.simulator.Prng;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
@@ -35,8 +35,7 @@ import org.junit.jupiter.api.Test;
 class RestartWithoutQuorumTest {
     private static final int SEEDS = Integer.getInteger("restart.seeds", 6);
     private static final int ROUNDS = 8;
-    private static final int ELECTION_MS_MIN = 400;
-    private static final long TIMEOUT_NS = 30 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 30 * SECOND_NS;
     private static final String USER = "user0";
     private static final String ROLE = "role0";
 
@@ -48,19 +47,7 @@ class RestartWithoutQuorumTest {
 
     @Test
     void shouldNeverServeUnderOlderRules() {
-        LogSetup.level("off");
-        long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
-        for (int runs = 0; runs < SEEDS; seed++) {
-            Prng prng = new Prng(seed);
-            ClusterOptions options = new ClusterOptions(prng);
-            if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
-                try {
-                    runs += run(new ClusterWorld(prng, options, ClusterPorts.NO_BUGS, null)) ? 1 : 0;
-                } catch (RuntimeException | AssertionError e) {
-                    throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
-                }
-            }
-        }
+        Seeds.onQuietClusters(SEEDS, this::run);
         assertTrue(servedCount > 0 && heldBackCount > 0, servedCount + " served, " + heldBackCount + " held back");
     }
 
@@ -68,9 +55,6 @@ class RestartWithoutQuorumTest {
     private boolean run(ClusterWorld newWorld) {
         world = newWorld;
         random = world.prng.stream(Decision.AUTH, 0, 0);
-        world.isFaultPhaseOver = true;
-        world.networkFaults.clear();
-        world.settleClients();
         admin = ClusterClient.passive(world, 100);
         bootAll();
         if (world.members.stream().anyMatch(member -> member.build().reportedLevel < FeatureLevel.AUTH)) {
@@ -91,12 +75,7 @@ class RestartWithoutQuorumTest {
     }
 
     private void bootAll() {
-        world.members.forEach(SimMember::boot);
-        world.runUntil(
-                "readiness",
-                TIMEOUT_NS,
-                () -> world.members.stream()
-                        .allMatch(member -> member.node().status().ready()));
+        Seeds.bootAll(world, TIMEOUT_NS);
         admin.connect(world.members.get(random.nextInt(world.members.size())));
     }
 
@@ -107,7 +86,7 @@ class RestartWithoutQuorumTest {
         change(AuthChange.ROLE_GRANT, ROLE, "");
         int kind = random.nextInt(4);
         change(kind == 0 ? AuthChange.DISABLE : AuthChange.ENABLE, "", "");
-        pass(6 * SimTime.SECOND_NS); // a checkpoint holds the old rules
+        pass(6 * SECOND_NS); // a checkpoint holds the old rules
         Call last = switch (kind) {
             case 0 -> change(AuthChange.ENABLE, "", "");
             case 1 -> change(AuthChange.USER_DELETE, USER, "");
@@ -115,14 +94,14 @@ class RestartWithoutQuorumTest {
             default -> change(AuthChange.ROLE_DELETE, ROLE, "");
         };
         assertNull(last.error(), last.toString());
-        pass(List.of(0L, SimTime.MS_NS, 7 * SimTime.SECOND_NS).get(random.nextInt(3)));
+        pass(List.of(0L, MS_NS, 7 * SECOND_NS).get(random.nextInt(3)));
         List<SimMember> bound = world.members.stream()
                 .filter(member -> member == admin.member() || member.applied() >= last.logIndex)
                 .toList();
         world.members.forEach(this::crash);
         for (SimMember member : bound) {
             member.boot();
-            pass(random.nextLong(SimTime.SECOND_NS));
+            pass(random.nextLong(SECOND_NS));
             for (String user : List.of("", USER, "root")) {
                 for (int key = 0; key < 3; key++) {
                     read(member, user, ("k00" + key).getBytes(UTF_8), last);

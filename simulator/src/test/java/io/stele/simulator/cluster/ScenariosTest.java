@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.Role;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ScenariosTest {
     private static final int SEEDS_MAX = 40;
-    private static final long TIMEOUT_NS = 60 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 60 * SECOND_NS;
 
     /** Such a leader lacks entries that later terms have committed, which does not violate leader completeness. */
     @Test
@@ -55,7 +57,7 @@ class ScenariosTest {
                     world.networkFaults.calm();
                     await(world, "the new term", () -> first.node().raft().term() >= newTerm);
                     first.diskFaults.arm(seed % 3, DiskFault.CRASH_INSIDE);
-                    world.runTo(world.time.nanoTime() + SimTime.SECOND_NS);
+                    world.runTo(world.time.nanoTime() + SECOND_NS);
                 }));
     }
 
@@ -78,10 +80,10 @@ class ScenariosTest {
         assertReaches(
                 Sometimes.LEASE_SLEPT,
                 seed -> ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, world -> {
-                    long tooShortForAnElectionNs = world.options.electionMs * SimTime.MS_NS * 2 / 3;
+                    long tooShortForAnElectionNs = world.options.electionMs * MS_NS * 2 / 3;
                     for (int i = 0; i < 10; i++) {
                         awaitLeader(world, 0).pause(world.time.nanoTime() + tooShortForAnElectionNs);
-                        world.runTo(world.time.nanoTime() + tooShortForAnElectionNs + SimTime.SECOND_NS);
+                        world.runTo(world.time.nanoTime() + tooShortForAnElectionNs + SECOND_NS);
                     }
                 }));
     }
@@ -107,10 +109,7 @@ class ScenariosTest {
                 .seeds()
                 .limit(SEEDS_MAX)
                 .mapToObj(script)
-                .anyMatch(verdict -> {
-                    assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
-                    return verdict.coverage().count(situation) > 0;
-                });
+                .anyMatch(verdict -> Seeds.passed(verdict).coverage().count(situation) > 0);
         assertTrue(isReached, SEEDS_MAX + " seeds did not reach " + situation);
     }
 

@@ -1,9 +1,7 @@
 package io.stele.simulator.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.simulator.Verdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,15 +13,13 @@ class SealedSeedsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
     void shouldHold(int number) {
-        Verdict verdict = ClusterSimulation.run(sealedSeed(number));
-        assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
+        Seeds.run(sealedSeed(number));
     }
 
     @Test
     void shouldReplayAlikeAlthoughTheKeysDiffer() {
         assertEquals(
-                ClusterSimulation.run(sealedSeed(1)).traceHash(),
-                ClusterSimulation.run(sealedSeed(1)).traceHash());
+                Seeds.run(sealedSeed(1)).traceHash(), Seeds.run(sealedSeed(1)).traceHash());
     }
 
     private static long sealedSeed(int number) {

@@ -42,7 +42,7 @@ final class FlawedPeers extends ForwardingPeerLink {
     static ClusterPorts of(Supplier<Flaw> flaw) {
         return new ClusterPorts() {
             @Override
-            public PeerLink peers(PeerLink link, MemberProcess process) {
+            public PeerLink peers(PeerLink link) {
                 return new FlawedPeers(link, flaw.get());
             }
         };
@@ -70,11 +70,6 @@ final class FlawedPeers extends ForwardingPeerLink {
     @Override
     public int pollUrgent(PeerHandler handler, int limit) {
         return link.pollUrgent(flawed(handler), limit);
-    }
-
-    @Override
-    public boolean hasArrivals() {
-        return link.hasArrivals();
     }
 
     private PeerHandler flawed(PeerHandler handler) {

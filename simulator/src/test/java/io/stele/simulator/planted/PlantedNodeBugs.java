@@ -1,16 +1,15 @@
 package io.stele.simulator.planted;
 
+import static io.stele.simulator.planted.FlawedClients.compaction;
+import static io.stele.simulator.planted.FlawedClients.is;
+
 import io.stele.index.HeapKeyIndex;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import io.stele.simulator.Ports;
+import io.stele.simulator.planted.FlawedClients.Flaw;
 import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientHandler;
-import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutReplyEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
@@ -25,120 +24,78 @@ final class PlantedNodeBugs {
 
     /** One put in ten is acknowledged when it is received. */
     static Ports answersEarly() {
-        return onClients(link -> new PassingLink(link) {
-            private final LongHashSet answered = new LongHashSet();
+        return FlawedClients.of(() -> new Unanswered() {
             private int puts;
 
             @Override
-            public int poll(ClientHandler handler, int limit) {
-                return link.poll(
-                        new PassingHandler(handler) {
-                            @Override
-                            public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
-                                boolean isPut =
-                                        RequestFrame.templateId(buffer, offset) == PutRequestDecoder.TEMPLATE_ID;
-                                if (isPut && ++puts % 10 == 0) {
-                                    long correlationId = ReplySplitter.correlationId(buffer, offset);
-                                    UnsafeBuffer reply = new UnsafeBuffer(new byte[64]);
-                                    PutReplyEncoder put = new PutReplyEncoder();
-                                    put.wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder())
-                                            .correlationId(correlationId)
-                                            .revision(2)
-                                            .raftTerm(1)
-                                            .flags()
-                                            .clear();
-                                    answered.add(correlationId);
-                                    link.send(connectionId, reply, 0, put.limit());
-                                }
-                                handler.onRequest(connectionId, buffer, offset, length);
-                            }
-                        },
-                        limit);
-            }
-
-            @Override
-            public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
-                return answered.contains(ReplySplitter.correlationId(buffer, offset))
-                        ? 1
-                        : link.send(connectionId, buffer, offset, length);
+            boolean onRequest(long connectionId, UnsafeBuffer frame) {
+                if (is(frame, PutRequestDecoder.TEMPLATE_ID) && ++puts % 10 == 0) {
+                    long correlationId = ReplySplitter.correlationId(frame, 0);
+                    UnsafeBuffer reply = new UnsafeBuffer(new byte[64]);
+                    var put = new PutReplyEncoder().wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder());
+                    put.correlationId(correlationId)
+                            .revision(2)
+                            .raftTerm(1)
+                            .flags()
+                            .clear();
+                    unanswered.add(correlationId);
+                    link.send(connectionId, reply, 0, put.limit());
+                }
+                return true;
             }
         });
     }
 
     /** A physical compaction never gets a reply. */
     static Ports neverAnswersPhysicalCompactions() {
-        return onClients(link -> new PassingLink(link) {
-            private final LongHashSet unanswered = new LongHashSet();
-
+        return FlawedClients.of(() -> new Unanswered() {
             @Override
-            public int poll(ClientHandler handler, int limit) {
-                return link.poll(
-                        new PassingHandler(handler) {
-                            @Override
-                            public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
-                                if (isPhysicalCompaction(buffer, offset)) {
-                                    unanswered.add(ReplySplitter.correlationId(buffer, offset));
-                                }
-                                handler.onRequest(connectionId, buffer, offset, length);
-                            }
-                        },
-                        limit);
-            }
-
-            @Override
-            public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
-                return unanswered.contains(ReplySplitter.correlationId(buffer, offset))
-                        ? 1
-                        : link.send(connectionId, buffer, offset, length);
+            boolean onRequest(long connectionId, UnsafeBuffer frame) {
+                if (is(frame, CompactRequestDecoder.TEMPLATE_ID)
+                        && compaction(frame).flags().physical()) {
+                    unanswered.add(ReplySplitter.correlationId(frame, 0));
+                }
+                return true;
             }
         });
     }
 
-    private static boolean isPhysicalCompaction(DirectBuffer buffer, int offset) {
-        return RequestFrame.templateId(buffer, offset) == CompactRequestDecoder.TEMPLATE_ID
-                && new CompactRequestDecoder()
-                        .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
-                        .flags()
-                        .physical();
+    /** Drops the node's replies to some requests. */
+    private abstract static class Unanswered extends Flaw {
+        final LongHashSet unanswered = new LongHashSet();
+
+        @Override
+        UnsafeBuffer onReply(long connectionId, UnsafeBuffer frame) {
+            return unanswered.contains(ReplySplitter.correlationId(frame, 0)) ? null : frame;
+        }
     }
 
     /** One request in twenty reaches the node twice. */
     static Ports deliversTwice() {
-        return onClients(link -> new PassingLink(link) {
+        return FlawedClients.of(() -> new Flaw() {
             private int requests;
 
             @Override
-            public int poll(ClientHandler handler, int limit) {
-                return link.poll(
-                        new PassingHandler(handler) {
-                            @Override
-                            public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
-                                handler.onRequest(connectionId, buffer, offset, length);
-                                if (++requests % 20 == 0) {
-                                    handler.onRequest(connectionId, buffer, offset, length);
-                                }
-                            }
-                        },
-                        limit);
+            boolean onRequest(long connectionId, UnsafeBuffer frame) {
+                if (++requests % 20 == 0) {
+                    node.onRequest(connectionId, frame, 0, frame.capacity());
+                }
+                return true;
             }
         });
     }
 
     /** One range in thirty has one byte wrong. */
     static Ports garblesValues() {
-        return onClients(link -> new PassingLink(link) {
+        return FlawedClients.of(() -> new Flaw() {
             private int ranges;
 
             @Override
-            public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
-                boolean isRange = RequestFrame.templateId(buffer, offset) == RangeReplyDecoder.TEMPLATE_ID;
-                if (!isRange || ++ranges % 30 != 0) {
-                    return link.send(connectionId, buffer, offset, length);
+            UnsafeBuffer onReply(long connectionId, UnsafeBuffer frame) {
+                if (is(frame, RangeReplyDecoder.TEMPLATE_ID) && ++ranges % 30 == 0) {
+                    frame.byteArray()[frame.capacity() - 1] ^= 1;
                 }
-                byte[] garbled = new byte[length];
-                buffer.getBytes(offset, garbled);
-                garbled[length - 1] ^= 1;
-                return link.send(connectionId, new UnsafeBuffer(garbled), 0, length);
+                return frame;
             }
         });
     }
@@ -193,86 +150,6 @@ final class PlantedNodeBugs {
         @Override
         public void close() {
             index.close();
-        }
-    }
-
-    private static Ports onClients(java.util.function.UnaryOperator<ClientLink> wrapper) {
-        return new Ports() {
-            @Override
-            public ClientLink clients(ClientLink link) {
-                return wrapper.apply(link);
-            }
-        };
-    }
-
-    static class PassingHandler implements ClientHandler {
-        private final ClientHandler handler;
-
-        PassingHandler(ClientHandler handler) {
-            this.handler = handler;
-        }
-
-        @Override
-        public void onConnected(long connectionId) {
-            handler.onConnected(connectionId);
-        }
-
-        @Override
-        public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
-            handler.onRequest(connectionId, buffer, offset, length);
-        }
-
-        @Override
-        public void onDisconnected(long connectionId) {
-            handler.onDisconnected(connectionId);
-        }
-    }
-
-    static class PassingLink implements ClientLink {
-        final ClientLink link;
-
-        PassingLink(ClientLink link) {
-            this.link = link;
-        }
-
-        @Override
-        public Caller caller() {
-            return link.caller();
-        }
-
-        @Override
-        public int poll(ClientHandler handler, int limit) {
-            return link.poll(handler, limit);
-        }
-
-        @Override
-        public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
-            return link.send(connectionId, buffer, offset, length);
-        }
-
-        @Override
-        public void flush() {
-            link.flush();
-        }
-
-        @Override
-        public long queuedBytes(long connectionId) {
-            return link.queuedBytes(connectionId);
-        }
-
-        @Override
-        public int frameLengthMax(long connectionId) {
-            return link.frameLengthMax(connectionId);
-        }
-
-        @Override
-        public void close(long connectionId, int reasonCode, String reason) {
-            link.close(connectionId, reasonCode, reason);
-        }
-
-        @Override
-        public void close() {
-            link.close();
         }
     }
 }

@@ -2,14 +2,78 @@ package io.stele.simulator.planted;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.simulator.Ports;
+import io.stele.simulator.Simulation;
 import io.stele.simulator.Verdict;
+import io.stele.simulator.cluster.ClusterPorts;
+import io.stele.simulator.cluster.ClusterSimulation;
+import io.stele.simulator.cluster.Profile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Searches runs with a planted bug for a violation of the check that is meant to find it. */
 final class Search {
-    private Search() {}
+    private static final int CLUSTER_SEEDS_MAX = 400;
+    private static final int NODE_SEEDS_MAX = 1000;
+
+    private final Profile profile;
+    private final List<String> checks;
+
+    private Search(Profile profile, List<String> checks) {
+        this.profile = profile;
+        this.checks = checks;
+    }
+
+    /** A search in the profile's seeds, for a bug that these checks are meant to find. */
+    static Search search(Profile profile, String... checks) {
+        return new Search(profile, List.of(checks));
+    }
+
+    /** Creates the bug anew for each seed. */
+    void inCluster(Supplier<ClusterPorts> bug) {
+        assertFound(
+                checks,
+                profile.seeds()
+                        .limit(CLUSTER_SEEDS_MAX)
+                        .mapToObj(seed -> ClusterSimulation.run(seed, bug.get(), null)));
+    }
+
+    /** Plants a single-node bug in the first member. */
+    void inOneMember(Ports bug) {
+        inCluster(() -> members(1, bug));
+    }
+
+    /** Plants a single-node bug in every member. */
+    void inAllMembers(Ports bug) {
+        inCluster(() -> members(Integer.MAX_VALUE, bug));
+    }
+
+    void inClients(Supplier<FlawedClients.Flaw> flaw) {
+        inAllMembers(FlawedClients.of(flaw));
+    }
+
+    void inPeers(Supplier<FlawedPeers.Flaw> flaw) {
+        inCluster(() -> FlawedPeers.of(flaw));
+    }
+
+    static ClusterPorts members(int count, Ports bug) {
+        return new ClusterPorts() {
+            @Override
+            public Ports node(int member) {
+                return member < count ? bug : Ports.NO_BUGS;
+            }
+        };
+    }
+
+    /** Searches the seeds of a single node. */
+    static void inNode(Ports bug, String... checks) {
+        assertFound(
+                List.of(checks),
+                LongStream.rangeClosed(1, NODE_SEEDS_MAX).mapToObj(seed -> Simulation.run(seed, bug, null)));
+    }
 
     /**
      * Takes runs until one violates an expected check. A run ends at its first violation, so a violation of another
@@ -17,12 +81,12 @@ final class Search {
      *
      * @param checks what the violation's message starts with: a check's name, optionally followed by more text
      */
-    static void assertFound(String bug, List<String> checks, Stream<Verdict> runs) {
+    static void assertFound(List<String> checks, Stream<Verdict> runs) {
         List<String> others = new ArrayList<>();
         boolean isFound = runs.filter(verdict -> !verdict.passed()).anyMatch(verdict -> {
             others.add(verdict.violation().check());
             return checks.stream().anyMatch(verdict.violation().getMessage()::startsWith);
         });
-        assertTrue(isFound, "'" + bug + "' was not found by " + checks + "; other violations: " + others);
+        assertTrue(isFound, "the bug was not found by " + checks + "; other violations: " + others);
     }
 }

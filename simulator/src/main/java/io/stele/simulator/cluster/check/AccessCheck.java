@@ -9,8 +9,8 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.Messages;
-import io.stele.simulator.check.Reference;
 import io.stele.simulator.model.AuthModel;
+import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * refusal at admission must be right at some index between the request and its answer.
  */
 public final class AccessCheck {
-    private final Reference keys;
+    private final ReferenceModel keys;
     private final Coverage coverage;
     private final PrincipalEntry principals = new PrincipalEntry();
 
@@ -43,7 +43,7 @@ public final class AccessCheck {
 
     private long levelRaisedAt = Long.MAX_VALUE;
 
-    AccessCheck(Reference keys, Coverage coverage) {
+    AccessCheck(ReferenceModel keys, Coverage coverage) {
         this.keys = keys;
         this.coverage = coverage;
     }

@@ -1,13 +1,14 @@
 package io.stele.simulator.cluster.check;
 
 import io.stele.simulator.Coverage;
+import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.Messages;
-import io.stele.simulator.check.Reference;
-import io.stele.simulator.check.Reference.Moment;
+import io.stele.simulator.model.ReferenceModel;
+import io.stele.simulator.model.ReferenceModel.Moment;
 import io.stele.simulator.workload.Call;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
@@ -56,7 +57,7 @@ public final class ClusterReplyCheck {
     /** A paused member can delay a reply for seconds, so many states are candidates. */
     private static final int MOMENTS_TRIED_MAX = 4096;
 
-    private final Reference model;
+    private final ReferenceModel model;
     private final CommittedPrefix prefix;
     private final Coverage coverage;
     private final Long2ObjectHashMap<Call> calls = new Long2ObjectHashMap<>();
@@ -67,7 +68,7 @@ public final class ClusterReplyCheck {
     /** The state after each entry. */
     private final List<Moment> moments = new ArrayList<>();
 
-    public ClusterReplyCheck(Reference model, CommittedPrefix prefix, Coverage coverage) {
+    public ClusterReplyCheck(ReferenceModel model, CommittedPrefix prefix, Coverage coverage) {
         this.model = model;
         this.prefix = prefix;
         this.coverage = coverage;
@@ -79,7 +80,7 @@ public final class ClusterReplyCheck {
         return access;
     }
 
-    public Reference model() {
+    public ReferenceModel model() {
         return model;
     }
 
@@ -112,7 +113,7 @@ public final class ClusterReplyCheck {
         boolean isAllowed = true;
         if (applied.isRequest()) {
             model.beginEntry(logIndex, applied.term());
-            coverage.entry();
+            coverage.note(Total.ENTRIES);
             if (applied.isInternal()) {
                 model.apply(applied.request());
                 access.onInternalEntry(logIndex, applied.request());
@@ -160,7 +161,7 @@ public final class ClusterReplyCheck {
             throw new Violation("answers", call + " was answered twice");
         }
         call.outcome = Call.Outcome.ANSWERED;
-        coverage.answer();
+        coverage.note(Total.ANSWERS);
         String error = CanonicalReply.errorText(answer);
         boolean isOfEntry = call.logIndex != 0 && Arrays.equals(answer, (byte[]) call.expected); // as for an alarm
         if (error != null && isRefusal(error) && !isOfEntry) {

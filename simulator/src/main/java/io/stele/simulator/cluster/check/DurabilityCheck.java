@@ -4,9 +4,7 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.SimMember;
-import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
-import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
 import java.util.function.BooleanSupplier;
 
@@ -59,12 +57,9 @@ public final class DurabilityCheck {
         if (!voteSynced.getAsBoolean()) {
             return;
         }
-        SimDisk copy = new SimDisk();
-        copy.replace(Superblock.NAME, member.disk.durableBytes(Superblock.NAME));
-        try (FileStore files = copy.mount();
-                Superblock superblock = Superblock.open(files)) {
-            durableTerm = superblock.term();
-            durableVote = superblock.vote();
+        try {
+            durableTerm = member.readDurable(Superblock::term);
+            durableVote = member.readDurable(Superblock::vote);
         } catch (StorageException e) { // the node would take it for damage to its own state
             throw new Violation("term durable", member + " sends a message, but has no valid superblock on disk", e);
         }

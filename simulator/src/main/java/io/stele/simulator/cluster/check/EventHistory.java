@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster.check;
 
 import io.stele.simulator.check.Change;
-import io.stele.simulator.check.Reference;
+import io.stele.simulator.model.ReferenceModel;
 import java.util.Arrays;
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
 public final class EventHistory {
     private final List<Change> changes;
 
-    public EventHistory(Reference model) {
+    public EventHistory(ReferenceModel model) {
         changes = model.changes();
     }
 

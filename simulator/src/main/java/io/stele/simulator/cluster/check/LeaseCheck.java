@@ -1,5 +1,7 @@
 package io.stele.simulator.cluster.check;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
 import static io.stele.simulator.check.Messages.decode;
 
 import io.stele.simulator.Coverage;
@@ -7,7 +9,7 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.Messages;
-import io.stele.simulator.check.Reference;
+import io.stele.simulator.model.ReferenceModel;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
@@ -32,8 +34,6 @@ import org.agrona.concurrent.NanoClock;
  * </ul>
  */
 public final class LeaseCheck {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1000 * MS_NS;
 
     /** Clocks and timers count in milliseconds. */
     private static final long GRAIN_NS = 2 * MS_NS;
@@ -74,7 +74,7 @@ public final class LeaseCheck {
     }
 
     private final NanoClock time;
-    private final Reference model;
+    private final ReferenceModel model;
     private final Coverage coverage;
     private final double drift;
     private final long electionNs;
@@ -86,7 +86,7 @@ public final class LeaseCheck {
     private long freedNs;
 
     /** @param driftPpm the maximum clock drift, in parts per million */
-    public LeaseCheck(NanoClock time, Reference model, Coverage coverage, long driftPpm, long electionNs) {
+    public LeaseCheck(NanoClock time, ReferenceModel model, Coverage coverage, long driftPpm, long electionNs) {
         this.time = time;
         this.model = model;
         this.coverage = coverage;

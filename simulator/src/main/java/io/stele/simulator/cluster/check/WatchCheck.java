@@ -5,6 +5,7 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.Change;
 import io.stele.simulator.workload.WatchSpec;
+import io.stele.simulator.workload.Workload;
 import io.stele.transport.codec.EventFlagsDecoder;
 
 /**
@@ -216,7 +217,7 @@ public final class WatchCheck {
     private static String text(Change change) {
         return change == null
                 ? "nothing"
-                : (change.isDeletion() ? "deletion of " : "put of ") + WatchSpec.nameOf(change.key()) + " in revision "
+                : (change.isDeletion() ? "deletion of " : "put of ") + Workload.name(change.key()) + " in revision "
                         + change.revision() + " version " + change.version() + " created " + change.createRevision()
                         + " lease " + change.lease() + " " + change.value().length + " B";
     }

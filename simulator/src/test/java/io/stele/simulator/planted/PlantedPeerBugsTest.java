@@ -1,7 +1,11 @@
 package io.stele.simulator.planted;
 
+import static io.stele.simulator.planted.Search.search;
+
 import io.stele.consensus.MessageType;
+import io.stele.simulator.Ports;
 import io.stele.simulator.cluster.ClusterPorts;
+import io.stele.simulator.cluster.Profile;
 import io.stele.simulator.planted.FlawedPeers.Flaw;
 import io.stele.simulator.planted.FlawedPeers.Incoming;
 import io.stele.storage.file.sim.SimDisk;
@@ -18,59 +22,69 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Bugs in the messages between members. */
-final class PlantedPeerBugs {
-    private PlantedPeerBugs() {}
+@Tag("slow")
+class PlantedPeerBugsTest {
 
-    private static ClusterPorts changingMessages(MessageType type, BiConsumer<PeerFrame, Long> change) {
-        return FlawedPeers.of(() -> new Flaw() {
-            @Override
-            boolean onSend(long to, PeerFrame frame) {
-                if (frame.is(type)) {
-                    change.accept(frame, to);
-                }
-                return true;
+    private static Supplier<Flaw> changingMessages(MessageType type, Consumer<PeerFrame> change) {
+        return changingFrames(frame -> frame.is(type), change);
+    }
+
+    private static Supplier<Flaw> changingFrames(Predicate<PeerFrame> selected, Consumer<PeerFrame> change) {
+        return droppingMessages(frame -> {
+            if (selected.test(frame)) {
+                change.accept(frame);
             }
+            return true;
         });
     }
 
-    private static ClusterPorts droppingMessages(BiPredicate<PeerFrame, Long> kept) {
-        return FlawedPeers.of(() -> new Flaw() {
+    private static Supplier<Flaw> droppingMessages(Predicate<PeerFrame> kept) {
+        return () -> new Flaw() {
             @Override
             boolean onSend(long to, PeerFrame frame) {
-                return kept.test(frame, to);
+                return kept.test(frame);
             }
-        });
+        };
     }
 
     /** A member acknowledges one entry more than it has synced. */
-    static ClusterPorts acknowledgesTooMuch() {
-        return changingMessages(MessageType.APPEND_REPLY, (frame, to) -> {
+    @Test
+    void shouldFindThatOneEntryTooManyIsAcknowledged() {
+        search(Profile.FAULTS, "acknowledged is durable").inPeers(changingMessages(MessageType.APPEND_REPLY, frame -> {
             if (frame.raft().flag() == 0) {
                 frame.change().logIndex(frame.raft().logIndex() + 1);
             }
-        });
+        }));
     }
 
     /** A follower acknowledges an append that does not match its log. */
-    static ClusterPorts acknowledgesRejectedAppends() {
-        return changingMessages(
-                MessageType.APPEND_REPLY, (frame, to) -> frame.change().flag((byte) 0));
+    @Test
+    void shouldFindThatARejectedAppendIsAcknowledged() {
+        search(Profile.ELECTIONS, "acknowledged is durable", "committed is durable")
+                .inPeers(changingMessages(
+                        MessageType.APPEND_REPLY, frame -> frame.change().flag((byte) 0)));
     }
 
     /** A member votes for every candidate. */
-    static ClusterPorts votesForEverybody() {
-        return changingMessages(
-                MessageType.VOTE_REPLY, (frame, to) -> frame.change().flag((byte) 0));
+    @Test
+    void shouldFindThatEveryCandidateGetsAVote() {
+        search(Profile.ELECTIONS, "vote durable", "one vote")
+                .inPeers(changingMessages(
+                        MessageType.VOTE_REPLY, frame -> frame.change().flag((byte) 0)));
     }
 
     /** A leader tells every member its own commit index, whatever the member is known to hold. */
-    static ClusterPorts heartbeatsCommitTooMuch() {
-        return FlawedPeers.of(() -> new Flaw() {
+    @Test
+    void shouldFindThatHeartbeatsCommitTooMuch() {
+        search(Profile.FAULTS, "commit:").inPeers(() -> new Flaw() {
             private long commit;
 
             @Override
@@ -87,49 +101,55 @@ final class PlantedPeerBugs {
     }
 
     /** An append says that one entry more is committed than is. */
-    static ClusterPorts appendsCommitTooMuch() {
-        return changingMessages(
-                MessageType.APPEND,
-                (frame, to) -> frame.change().commit(frame.raft().commit() + 1));
+    @Test
+    void shouldFindThatAppendsCommitTooMuch() {
+        search(Profile.FAULTS, "commit:")
+                .inPeers(changingMessages(
+                        MessageType.APPEND,
+                        frame -> frame.change().commit(frame.raft().commit() + 1)));
     }
 
     /** The incarnation handshake never reports a rollback. */
-    static ClusterPorts ignoresRollbacks() {
-        return FlawedPeers.of(() -> new Flaw() {
-            private long bootId;
-            private long incarnation;
+    @Test
+    void shouldFindThatPeersDoNotRecognizeAMemberThatLostItsDisk() {
+        search(Profile.LOST_DISKS, "leader completeness", "commit:", "one vote", "election safety")
+                .inPeers(() -> new Flaw() {
+                    private long bootId;
+                    private long incarnation;
 
-            @Override
-            boolean onSend(long to, PeerFrame frame) {
-                if (frame.templateId == IntroductionDecoder.TEMPLATE_ID) {
-                    bootId = introduction(frame).bootId();
-                    incarnation = introduction(frame).incarnation();
-                }
-                return true;
-            }
+                    @Override
+                    boolean onSend(long to, PeerFrame frame) {
+                        if (frame.templateId == IntroductionDecoder.TEMPLATE_ID) {
+                            bootId = introduction(frame).bootId();
+                            incarnation = introduction(frame).incarnation();
+                        }
+                        return true;
+                    }
 
-            @Override
-            boolean onReceive(long from, PeerFrame frame) {
-                if (frame.templateId == IntroductionDecoder.TEMPLATE_ID
-                        && introduction(frame).knownIncarnation() >= incarnation
-                        && introduction(frame).knownBootId() != bootId) {
-                    new IntroductionEncoder()
-                            .wrap(frame.bytes, PeerFrame.BODY)
-                            .knownIncarnation(incarnation)
-                            .knownBootId(bootId);
-                }
-                return true;
-            }
+                    @Override
+                    boolean onReceive(long from, PeerFrame frame) {
+                        if (frame.templateId == IntroductionDecoder.TEMPLATE_ID
+                                && introduction(frame).knownIncarnation() >= incarnation
+                                && introduction(frame).knownBootId() != bootId) {
+                            new IntroductionEncoder()
+                                    .wrap(frame.bytes, PeerFrame.BODY)
+                                    .knownIncarnation(incarnation)
+                                    .knownBootId(bootId);
+                        }
+                        return true;
+                    }
 
-            private IntroductionDecoder introduction(PeerFrame frame) {
-                return new IntroductionDecoder().wrap(frame.bytes, PeerFrame.BODY, IntroductionDecoder.BLOCK_LENGTH, 0);
-            }
-        });
+                    private IntroductionDecoder introduction(PeerFrame frame) {
+                        return new IntroductionDecoder()
+                                .wrap(frame.bytes, PeerFrame.BODY, IntroductionDecoder.BLOCK_LENGTH, 0);
+                    }
+                });
     }
 
     /** A follower does not wait for the read index that it was given. */
-    static ClusterPorts readsWithoutWaiting() {
-        return FlawedPeers.of(() -> new Flaw() {
+    @Test
+    void shouldFindThatReadsDoNotWaitForTheirIndex() {
+        search(Profile.FAULTS, "real time").inPeers(() -> new Flaw() {
             @Override
             boolean onReceive(long from, PeerFrame frame) {
                 if (frame.is(MessageType.READ_REPLY)) {
@@ -141,8 +161,9 @@ final class PlantedPeerBugs {
     }
 
     /** A leader counts a read index as confirmed as soon as it has sent the heartbeats. */
-    static ClusterPorts readsWithoutQuorum() {
-        return FlawedPeers.of(() -> new Flaw() {
+    @Test
+    void shouldFindThatReadsDoNotAskAQuorum() {
+        search(Profile.ELECTIONS, "real time").inPeers(() -> new Flaw() {
             @Override
             boolean onSend(long to, PeerFrame frame) {
                 if (frame.is(MessageType.HEARTBEAT)) {
@@ -159,8 +180,9 @@ final class PlantedPeerBugs {
     }
 
     /** A leader does not deduplicate forwarded requests. */
-    static ClusterPorts forgetsForwardedRequests() {
-        return FlawedPeers.of(() -> new Flaw() {
+    @Test
+    void shouldFindThatARepeatedForwardedRequestIsAppliedTwice() {
+        search(Profile.REPEATED_FRAMES, "exactly once").inPeers(() -> new Flaw() {
             private final Set<String> seen = new HashSet<>();
             private long renumbered = 1L << 40;
 
@@ -178,8 +200,9 @@ final class PlantedPeerBugs {
     }
 
     /** A leader reports an applied forwarded request as not applied. */
-    static ClusterPorts reportsAppliedAsRefused() {
-        return FlawedPeers.of(() -> new Flaw() {
+    @Test
+    void shouldFindThatAnAppliedRequestIsReportedAsRefused() {
+        search(Profile.FAULTS, "unknown outcome", "exactly once").inPeers(() -> new Flaw() {
             private int count;
 
             @Override
@@ -193,8 +216,9 @@ final class PlantedPeerBugs {
     }
 
     /** A forwarded request gets the reply to the previous one. */
-    static ClusterPorts mixesAnswersUp() {
-        return FlawedPeers.of(() -> new Flaw() {
+    @Test
+    void shouldFindThatForwardedRepliesAreMixedUp() {
+        search(Profile.FAULTS, "answers").inPeers(() -> new Flaw() {
             private final Map<Long, Long> last = new HashMap<>();
 
             @Override
@@ -213,83 +237,87 @@ final class PlantedPeerBugs {
     }
 
     /** The last byte of a snapshot chunk is wrong. */
-    static ClusterPorts garblesSnapshots() {
-        return onChunks(chunk -> {
+    @Test
+    void shouldFindThatSnapshotsAreGarbled() {
+        search(Profile.SNAPSHOTS, "liveness").inPeers(onChunks(chunk -> {
             int last = chunk.bytes.capacity() - 1;
             if (chunk.bytes.getByte(PeerFrame.BODY + SnapshotChunkDecoder.lastEncodingOffset()) == 0) {
                 chunk.bytes.putByte(last, (byte) (chunk.bytes.getByte(last) + 1));
             }
-        });
+        }));
     }
 
     /** A snapshot says that it covers one entry more than it does. */
-    static ClusterPorts snapshotsCoverTooMuch() {
-        return onChunks(chunk -> {
+    @Test
+    void shouldFindThatSnapshotsCoverTooMuch() {
+        search(Profile.SNAPSHOTS, "liveness").inPeers(onChunks(chunk -> {
             int at = PeerFrame.BODY + SnapshotChunkDecoder.logIndexEncodingOffset();
             long index = chunk.bytes.getLong(at, SnapshotChunkEncoder.BYTE_ORDER);
             chunk.bytes.putLong(at, index + 1, SnapshotChunkEncoder.BYTE_ORDER);
-        });
+        }));
     }
 
-    private static ClusterPorts onChunks(java.util.function.Consumer<PeerFrame> change) {
-        return FlawedPeers.of(() -> new Flaw() {
-            @Override
-            boolean onSend(long to, PeerFrame frame) {
-                if (frame.templateId == SnapshotChunkDecoder.TEMPLATE_ID) {
-                    change.accept(frame);
-                }
-                return true;
-            }
-        });
+    private static Supplier<Flaw> onChunks(Consumer<PeerFrame> change) {
+        return changingFrames(frame -> frame.templateId == SnapshotChunkDecoder.TEMPLATE_ID, change);
     }
 
     /** A follower never reports a rejected append. */
-    static ClusterPorts dropsAppendRejections() {
-        return droppingMessages((frame, to) ->
-                !frame.is(MessageType.APPEND_REPLY) || frame.raft().flag() == 0);
+    @Test
+    void shouldFindThatRejectedAppendsAreNotAnswered() {
+        search(Profile.ELECTIONS, "liveness")
+                .inPeers(droppingMessages(frame ->
+                        !frame.is(MessageType.APPEND_REPLY) || frame.raft().flag() == 0));
     }
 
     /** Followers do not reply to heartbeats. */
-    static ClusterPorts doesNotAnswerHeartbeats() {
-        return droppingMessages((frame, to) -> !frame.is(MessageType.HEARTBEAT_REPLY));
+    @Test
+    void shouldFindThatHeartbeatsAreNotAnswered() {
+        search(Profile.FAULTS, "liveness").inPeers(droppingMessages(frame -> !frame.is(MessageType.HEARTBEAT_REPLY)));
     }
 
     /** Every vote reply is lost. */
-    static ClusterPorts losesVotes() {
-        return droppingMessages((frame, to) -> !frame.is(MessageType.VOTE_REPLY));
+    @Test
+    void shouldFindThatVotesAreLost() {
+        search(Profile.FAULTS, "liveness").inPeers(droppingMessages(frame -> !frame.is(MessageType.VOTE_REPLY)));
     }
 
     /** Election timeouts are thirty times as long as they are set. */
-    static ClusterPorts isSlowToElect() {
-        return new ClusterPorts() {
+    @Test
+    void shouldFindThatElectionsBeginMuchTooLate() {
+        search(Profile.FAULTS, "liveness").inCluster(() -> new ClusterPorts() {
             @Override
             public int electionMs(int electionMs) {
                 return 30 * electionMs;
             }
-        };
+        });
     }
 
     /** A restart finds the superblock as it was at the previous crash. */
-    static ClusterPorts rollsBackTheSuperblock() {
-        return new ClusterPorts() {
+    @Test
+    void shouldFindThatACrashRollsBackTheSuperblock() {
+        search(Profile.CRASHES, "trust").inCluster(() -> new ClusterPorts() {
             private final Map<Integer, byte[]> before = new HashMap<>();
 
             @Override
-            public void afterCrash(SimDisk disk, MemberProcess process) {
-                if (disk.names().contains(Superblock.NAME)) {
-                    byte[] now = disk.bytes(Superblock.NAME);
-                    byte[] old = before.put(process.member(), now);
-                    if (old != null) {
-                        disk.replace(Superblock.NAME, old);
+            public Ports node(int member) {
+                return new Ports() {
+                    @Override
+                    public void afterCrash(SimDisk disk) {
+                        boolean exists = disk.names().contains(Superblock.NAME);
+                        byte[] old = exists ? before.put(member, disk.bytes(Superblock.NAME)) : null;
+                        if (old != null) {
+                            disk.replace(Superblock.NAME, old);
+                        }
                     }
-                }
+                };
             }
-        };
+        });
     }
 
     /** Entries are sent with the term of the message instead of their own. */
-    static ClusterPorts sendsEntriesUnderNewTerms() {
-        return changingMessages(MessageType.APPEND, (frame, to) -> {
+    @Test
+    void shouldFindThatEntriesAreSentUnderNewTerms() {
+        search(Profile.ELECTIONS, "log matching", "commit:").inPeers(changingMessages(MessageType.APPEND, frame -> {
             UnsafeBuffer bytes = frame.bytes;
             int at = PeerFrame.BODY + frame.raft().sbeBlockLength() + Integer.BYTES;
             for (int i = 0; i < frame.raft().entryCount(); i++) {
@@ -298,6 +326,6 @@ final class PlantedPeerBugs {
                 int lengthAt = termAt + io.stele.transport.peer.codec.LogEntryDecoder.BLOCK_LENGTH;
                 at = lengthAt + Integer.BYTES + bytes.getInt(lengthAt, java.nio.ByteOrder.LITTLE_ENDIAN);
             }
-        });
+        }));
     }
 }

@@ -1,0 +1,70 @@
+package io.stele.simulator.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.simulator.Coverage;
+import io.stele.simulator.NodeLogs;
+import io.stele.simulator.Prng;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Runs seeds that must pass. */
+final class Seeds {
+    /** With a shorter timeout, the simulated disks alone would cause elections. */
+    private static final int ELECTION_MS_MIN = 400;
+
+    private Seeds() {}
+
+    static Verdict run(long seed) {
+        return passed(ClusterSimulation.run(seed));
+    }
+
+    static Verdict passed(Verdict verdict) {
+        assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
+        return verdict;
+    }
+
+    /** Runs at least {@code min} seeds, and up to {@code max} until all situations are reached. */
+    static void assertReach(List<Sometimes> situations, long first, int min, int max) {
+        List<Sometimes> missing = new ArrayList<>(situations);
+        for (int i = 0; i < min || (i < max && !missing.isEmpty()); i++) {
+            Coverage coverage = run(first + i).coverage();
+            missing.removeIf(situation -> coverage.count(situation) > 0);
+        }
+        assertEquals(List.of(), missing);
+    }
+
+    /** Passes unstarted clusters without faults or load to the test, until it has accepted {@code count}. */
+    static void onQuietClusters(int count, Predicate<ClusterWorld> test) {
+        NodeLogs.silence();
+        long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
+        for (int runs = 0; runs < count; seed++) {
+            Prng prng = new Prng(seed);
+            ClusterOptions options = new ClusterOptions(prng);
+            if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
+                try {
+                    ClusterWorld world = new ClusterWorld(prng, options, ClusterPorts.NO_BUGS, null);
+                    world.isFaultPhaseOver = true;
+                    world.networkFaults.clear();
+                    world.settleClients();
+                    runs += test.test(world) ? 1 : 0;
+                } catch (RuntimeException | AssertionError e) {
+                    throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    static void bootAll(ClusterWorld world, long timeoutNs) {
+        world.members.forEach(SimMember::boot);
+        world.runUntil(
+                "readiness",
+                timeoutNs,
+                () -> world.members.stream()
+                        .allMatch(member -> member.node().status().ready()));
+    }
+}
