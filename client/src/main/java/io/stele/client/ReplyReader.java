@@ -52,6 +52,11 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     /** A deduplication session that the server has opened. */
     record OpenedSession(long id, int slotCount) {}
 
+    /** The {@code wrap} method of an SBE decoder. */
+    private interface Wrap<D> {
+        D wrap(DirectBuffer buffer, int offset, int blockLength, int version);
+    }
+
     private final ServerIdentity identity;
     private final KeyValueDecoder pair = new KeyValueDecoder();
     private Optional<Timings> timings = Optional.empty();
@@ -145,6 +150,11 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
         return new RangeReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
     }
 
+    private static <D> D decode(MessageSequence reply, int templateId, Wrap<D> decoder) {
+        expect(reply, templateId);
+        return decoder.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+    }
+
     DeleteResult delete(MessageSequence reply) {
         return (DeleteResult) operation(reply, DeleteRangeReplyDecoder.TEMPLATE_ID);
     }
@@ -154,16 +164,12 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     CompactResult compact(MessageSequence reply) {
-        expect(reply, CompactReplyDecoder.TEMPLATE_ID);
-        var decoder = new CompactReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, CompactReplyDecoder.TEMPLATE_ID, new CompactReplyDecoder()::wrap);
         return new CompactResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     StatusResult status(MessageSequence reply) {
-        expect(reply, StatusReplyDecoder.TEMPLATE_ID);
-        var decoder =
-                new StatusReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, StatusReplyDecoder.TEMPLATE_ID, new StatusReplyDecoder()::wrap);
         String version = decoder.serverVersion();
         String storageVersion = decoder.storageVersion();
         String errors = decoder.errors();
@@ -184,9 +190,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     VersionResult version(MessageSequence reply) {
-        expect(reply, StatusReplyDecoder.TEMPLATE_ID);
-        var decoder =
-                new StatusReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, StatusReplyDecoder.TEMPLATE_ID, new StatusReplyDecoder()::wrap);
         boolean hasLevels = reply.version() >= StatusReplyDecoder.memberFeatureLevelSinceVersion();
         return new VersionResult(
                 header(decoder.revision(), decoder.raftTerm()),
@@ -196,16 +200,12 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     String token(MessageSequence reply) {
-        expect(reply, AuthenticateReplyDecoder.TEMPLATE_ID);
-        return new AuthenticateReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version())
+        return decode(reply, AuthenticateReplyDecoder.TEMPLATE_ID, new AuthenticateReplyDecoder()::wrap)
                 .token();
     }
 
     AlarmResult alarms(MessageSequence reply) {
-        expect(reply, AlarmReplyDecoder.TEMPLATE_ID);
-        var decoder =
-                new AlarmReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, AlarmReplyDecoder.TEMPLATE_ID, new AlarmReplyDecoder()::wrap);
         Header header = header(decoder.revision(), decoder.raftTerm());
         List<Alarm> alarms = new ArrayList<>();
         AlarmItemDecoder item = new AlarmItemDecoder();
@@ -220,23 +220,17 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     DowngradeResult downgrade(MessageSequence reply) {
-        expect(reply, DowngradeReplyDecoder.TEMPLATE_ID);
-        var decoder = new DowngradeReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, DowngradeReplyDecoder.TEMPLATE_ID, new DowngradeReplyDecoder()::wrap);
         return new DowngradeResult(header(decoder.revision(), decoder.raftTerm()), decoder.clusterVersion());
     }
 
     DefragmentResult defragment(MessageSequence reply) {
-        expect(reply, DefragmentReplyDecoder.TEMPLATE_ID);
-        var decoder = new DefragmentReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, DefragmentReplyDecoder.TEMPLATE_ID, new DefragmentReplyDecoder()::wrap);
         return new DefragmentResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     HashKvResult hashKv(MessageSequence reply) {
-        expect(reply, HashKvReplyDecoder.TEMPLATE_ID);
-        var decoder =
-                new HashKvReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, HashKvReplyDecoder.TEMPLATE_ID, new HashKvReplyDecoder()::wrap);
         return new HashKvResult(
                 header(decoder.revision(), decoder.raftTerm()),
                 decoder.hash(),
@@ -259,30 +253,22 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     private static SnapshotReplyDecoder snapshotReply(MessageSequence reply) {
-        expect(reply, SnapshotReplyDecoder.TEMPLATE_ID);
-        return new SnapshotReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        return decode(reply, SnapshotReplyDecoder.TEMPLATE_ID, new SnapshotReplyDecoder()::wrap);
     }
 
     /** Reads the leader's ID from a member list, without advancing the sequence. */
     long leaderId(MessageSequence reply) {
-        expect(reply, MemberListReplyDecoder.TEMPLATE_ID);
-        return new MemberListReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version())
+        return decode(reply, MemberListReplyDecoder.TEMPLATE_ID, new MemberListReplyDecoder()::wrap)
                 .leaderId();
     }
 
     OpenedSession openSession(MessageSequence reply) {
-        expect(reply, OpenSessionReplyDecoder.TEMPLATE_ID);
-        var decoder = new OpenSessionReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, OpenSessionReplyDecoder.TEMPLATE_ID, new OpenSessionReplyDecoder()::wrap);
         return new OpenedSession(decoder.sessionId(), decoder.slotCount());
     }
 
     AuthResult auth(MessageSequence reply) {
-        expect(reply, AuthReplyDecoder.TEMPLATE_ID);
-        var decoder =
-                new AuthReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, AuthReplyDecoder.TEMPLATE_ID, new AuthReplyDecoder()::wrap);
         Header header = header(decoder.revision(), decoder.raftTerm());
         long authRevision = decoder.authRevision();
         boolean isEnabled = decoder.enabled() != 0;
@@ -303,9 +289,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     private static Permission permission(MessageSequence reply) {
-        expect(reply, AuthPermissionDecoder.TEMPLATE_ID);
-        var decoder = new AuthPermissionDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, AuthPermissionDecoder.TEMPLATE_ID, new AuthPermissionDecoder()::wrap);
         Permission.Type type = switch (decoder.permission()) {
             case READ -> Permission.Type.READ;
             case WRITE -> Permission.Type.WRITE;
@@ -320,9 +304,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     MemberListResult members(MessageSequence reply) {
-        expect(reply, MemberListReplyDecoder.TEMPLATE_ID);
-        var decoder = new MemberListReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, MemberListReplyDecoder.TEMPLATE_ID, new MemberListReplyDecoder()::wrap);
         Header header = header(decoder.revision(), decoder.raftTerm());
         long changedId = decoder.memberId();
         List<Member> members = new ArrayList<>();
@@ -342,38 +324,28 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     MoveLeaderResult moveLeader(MessageSequence reply) {
-        expect(reply, MoveLeaderReplyDecoder.TEMPLATE_ID);
-        var decoder = new MoveLeaderReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, MoveLeaderReplyDecoder.TEMPLATE_ID, new MoveLeaderReplyDecoder()::wrap);
         return new MoveLeaderResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     LeaseGrantResult leaseGrant(MessageSequence reply) {
-        expect(reply, LeaseGrantReplyDecoder.TEMPLATE_ID);
-        var decoder = new LeaseGrantReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, LeaseGrantReplyDecoder.TEMPLATE_ID, new LeaseGrantReplyDecoder()::wrap);
         return new LeaseGrantResult(header(decoder.revision(), decoder.raftTerm()), decoder.leaseId(), decoder.ttl());
     }
 
     LeaseRevokeResult leaseRevoke(MessageSequence reply) {
-        expect(reply, LeaseRevokeReplyDecoder.TEMPLATE_ID);
-        var decoder = new LeaseRevokeReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, LeaseRevokeReplyDecoder.TEMPLATE_ID, new LeaseRevokeReplyDecoder()::wrap);
         return new LeaseRevokeResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     LeaseKeepAliveResult leaseKeepAlive(MessageSequence reply) {
-        expect(reply, LeaseKeepAliveReplyDecoder.TEMPLATE_ID);
-        var decoder = new LeaseKeepAliveReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, LeaseKeepAliveReplyDecoder.TEMPLATE_ID, new LeaseKeepAliveReplyDecoder()::wrap);
         return new LeaseKeepAliveResult(
                 header(decoder.revision(), decoder.raftTerm()), decoder.leaseId(), decoder.ttl());
     }
 
     LeaseTimeToLiveResult leaseTimeToLive(MessageSequence reply) {
-        expect(reply, LeaseTimeToLiveReplyDecoder.TEMPLATE_ID);
-        var decoder = new LeaseTimeToLiveReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, LeaseTimeToLiveReplyDecoder.TEMPLATE_ID, new LeaseTimeToLiveReplyDecoder()::wrap);
         List<Bytes> keys = new ArrayList<>();
         for (long remaining = decoder.kvCount(); remaining > 0; remaining--) {
             keys.add(nextPair(reply).copy().key());
@@ -387,9 +359,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     LeaseListResult leases(MessageSequence reply) {
-        expect(reply, LeaseLeasesReplyDecoder.TEMPLATE_ID);
-        var decoder = new LeaseLeasesReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        var decoder = decode(reply, LeaseLeasesReplyDecoder.TEMPLATE_ID, new LeaseLeasesReplyDecoder()::wrap);
         List<Long> ids = new ArrayList<>();
         LeaseItemDecoder item = new LeaseItemDecoder();
         for (long remaining = decoder.leaseCount(); remaining > 0; remaining--) {

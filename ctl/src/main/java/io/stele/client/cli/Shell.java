@@ -23,9 +23,7 @@ final class Shell {
         if (session.inShell()) {
             throw new CliException(CliException.ERROR, "already in a shell");
         }
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments("shell takes no arguments; it reads commands from standard input");
-        }
+        invocation.requireArguments(0, "shell takes no arguments; it reads commands from standard input");
         if (Boolean.getBoolean(TERMINAL_PROPERTY)) {
             try (TerminalLines terminal = new TerminalLines(invocation)) {
                 session.enterShell(terminal);

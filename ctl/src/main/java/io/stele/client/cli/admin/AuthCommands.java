@@ -20,7 +20,7 @@ public final class AuthCommands {
 
     /** Like etcdctl, creates and grants the role root if only that is missing. */
     public static int enable(Invocation invocation) {
-        noArguments(invocation, "enable");
+        invocation.requireArguments(0, "auth enable command does not accept any arguments");
         AuthClient auth = invocation.client().auth();
         try {
             await(auth.enable());
@@ -47,23 +47,17 @@ public final class AuthCommands {
     }
 
     public static int disable(Invocation invocation) {
-        noArguments(invocation, "disable");
+        invocation.requireArguments(0, "auth disable command does not accept any arguments");
         await(invocation.client().auth().disable());
         invocation.console().println("Authentication Disabled");
         return 0;
     }
 
     public static int status(Invocation invocation) {
-        noArguments(invocation, "status");
+        invocation.requireArguments(0, "auth status command does not accept any arguments");
         OutputFormat format = invocation.format();
         format.authStatus(await(invocation.client().auth().status()));
         return 0;
-    }
-
-    private static void noArguments(Invocation invocation, String command) {
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments("auth " + command + " command does not accept any arguments");
-        }
     }
 
     /** Checks the output format, makes the change, and reports it. */

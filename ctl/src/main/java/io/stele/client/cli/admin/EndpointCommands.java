@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -22,30 +23,19 @@ import java.util.function.Function;
 public final class EndpointCommands {
     private EndpointCommands() {}
 
-    private record Answer<T>(T value, String error) {}
+    private record Answer<T>(String endpoint, T value, String error) {}
 
     public static int health(Invocation invocation) {
         ListFormat format = invocation.anyFormat();
-        List<CompletableFuture<ListFormat.Health>> queries = new ArrayList<>();
-        for (String endpoint : endpoints(invocation)) {
-            Connection connection = invocation.connection(List.of(endpoint));
-            queries.add(CompletableFuture.supplyAsync(() -> health(connection, endpoint), EndpointCommands::onThread));
-        }
-        List<ListFormat.Health> list = new ArrayList<>();
-        boolean healthy = true;
-        for (CompletableFuture<ListFormat.Health> result : queries) {
-            ListFormat.Health health = result.join();
-            healthy &= health.healthy();
-            list.add(health);
-        }
+        List<ListFormat.Health> list = concurrently(invocation, EndpointCommands::health);
         format.health(list);
-        if (!healthy) {
+        if (!list.stream().allMatch(ListFormat.Health::healthy)) {
             throw new CliException(CliException.ERROR, "unhealthy cluster");
         }
         return 0;
     }
 
-    private static List<String> endpoints(Invocation invocation) {
+    static List<String> endpoints(Invocation invocation) {
         return invocation.flag("cluster") ? MemberCommands.clusterEndpoints(invocation) : invocation.endpoints();
     }
 
@@ -112,31 +102,36 @@ public final class EndpointCommands {
             Function<MaintenanceClient, T> question,
             String complaint,
             BiConsumer<String, T> printer) {
-        List<String> endpoints = endpoints(invocation);
-        List<CompletableFuture<Answer<T>>> queries = new ArrayList<>();
-        for (String endpoint : endpoints) {
-            Connection connection = invocation.connection(List.of(endpoint));
-            queries.add(CompletableFuture.supplyAsync(() -> result(connection, question), EndpointCommands::onThread));
-        }
         int exitCode = 0;
-        for (int i = 0; i < queries.size(); i++) {
-            Answer<T> result = queries.get(i).join();
+        for (Answer<T> result : concurrently(invocation, (connection, at) -> result(connection, at, question))) {
             if (result.value() != null) {
-                printer.accept(endpoints.get(i), result.value());
+                printer.accept(result.endpoint(), result.value());
             } else {
                 exitCode = CliException.ERROR;
-                invocation.console().complain(complaint + endpoints.get(i) + " (" + result.error() + ")");
+                invocation.console().complain(complaint + result.endpoint() + " (" + result.error() + ")");
             }
         }
         return exitCode;
     }
 
-    private static <T> Answer<T> result(Connection connection, Function<MaintenanceClient, T> question) {
+    private static <T> Answer<T> result(
+            Connection connection, String endpoint, Function<MaintenanceClient, T> question) {
         try {
-            return new Answer<>(question.apply(connection.client().maintenance()), "");
+            return new Answer<>(endpoint, question.apply(connection.client().maintenance()), "");
         } catch (CliException e) {
-            return new Answer<>(null, e.getMessage());
+            return new Answer<>(endpoint, null, e.getMessage());
         }
+    }
+
+    /** The results are in the order of the endpoints. */
+    private static <T> List<T> concurrently(Invocation invocation, BiFunction<Connection, String, T> query) {
+        List<CompletableFuture<T>> queries = new ArrayList<>();
+        for (String endpoint : endpoints(invocation)) {
+            Connection connection = invocation.connection(List.of(endpoint));
+            queries.add(
+                    CompletableFuture.supplyAsync(() -> query.apply(connection, endpoint), EndpointCommands::onThread));
+        }
+        return queries.stream().map(CompletableFuture::join).toList();
     }
 
     private static void onThread(Runnable task) {

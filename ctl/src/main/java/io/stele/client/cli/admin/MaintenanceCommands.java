@@ -51,14 +51,14 @@ public final class MaintenanceCommands {
     private MaintenanceCommands() {}
 
     public static int alarmList(Invocation invocation) {
-        noArguments(invocation, "alarm list");
+        invocation.requireArguments(0, "alarm list command accepts no arguments");
         invocation.format().alarms(await(invocation.client().maintenance().alarms()));
         return 0;
     }
 
     /** Disarms all alarms. */
     public static int alarmDisarm(Invocation invocation) {
-        noArguments(invocation, "alarm disarm");
+        invocation.requireArguments(0, "alarm disarm command accepts no arguments");
         OutputFormat format = invocation.format();
         MaintenanceClient member = invocation.client().maintenance();
         AlarmResult last = await(member.alarms());
@@ -69,12 +69,6 @@ public final class MaintenanceCommands {
         }
         format.alarms(new AlarmResult(last.header(), lifted));
         return 0;
-    }
-
-    private static void noArguments(Invocation invocation, String command) {
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments(command + " command accepts no arguments");
-        }
     }
 
     /** Writes a snapshot into a file, and syncs it. */
@@ -178,15 +172,11 @@ public final class MaintenanceCommands {
     }
 
     private static Path file(Invocation invocation, String command) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments(command + " expects one argument");
-        }
-        return Path.of(Octets.text(invocation.arguments().get(0)));
+        return Path.of(Octets.text(invocation.argument(command + " expects one argument")));
     }
 
     public static int defrag(Invocation invocation) {
-        List<String> endpoints =
-                invocation.flag("cluster") ? MemberCommands.clusterEndpoints(invocation) : invocation.endpoints();
+        List<String> endpoints = EndpointCommands.endpoints(invocation);
         int exitCode = 0;
         for (String endpoint : endpoints) {
             long beginNs = System.nanoTime();
@@ -241,9 +231,6 @@ public final class MaintenanceCommands {
         if (invocation.arguments().isEmpty()) {
             throw Invocation.badArguments("TARGET_VERSION not provided");
         }
-        if (invocation.arguments().size() > 1) {
-            throw Invocation.badArguments("too many arguments");
-        }
-        return invocation.arguments().get(0);
+        return invocation.argument("too many arguments");
     }
 }

@@ -93,9 +93,7 @@ public final class MemberCommands {
 
     /** Finds the leader among the endpoints and sends it the request. */
     public static int moveLeader(Invocation invocation) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments("move-leader command needs 1 argument");
-        }
+        invocation.requireArguments(1, "move-leader command needs 1 argument");
         long target = id(invocation);
         OutputFormat format = invocation.format();
         for (String endpoint : invocation.endpoints()) {
@@ -143,10 +141,7 @@ public final class MemberCommands {
     }
 
     private static long id(Invocation invocation) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments("member ID is not provided");
-        }
-        String text = invocation.arguments().get(0);
+        String text = invocation.argument("member ID is not provided");
         try {
             return Long.parseUnsignedLong(text, 16);
         } catch (NumberFormatException e) {

@@ -33,9 +33,7 @@ public final class RoleCommands {
     }
 
     public static int list(Invocation invocation) {
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments("role list command requires no arguments");
-        }
+        invocation.requireArguments(0, "role list command requires no arguments");
         OutputFormat format = invocation.format();
         format.roles(await(invocation.client().auth().roles()));
         return 0;
@@ -107,9 +105,6 @@ public final class RoleCommands {
     }
 
     private static String name(Invocation invocation, String command) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments("role " + command + " command requires role name as its argument");
-        }
-        return invocation.arguments().get(0);
+        return invocation.argument("role " + command + " command requires role name as its argument");
     }
 }

@@ -46,9 +46,7 @@ public final class TopCommand {
 
     /** {@code diagnostics} returns an endpoint's status page data. */
     static int run(Invocation invocation, UnaryOperator<String> diagnostics) {
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments("top takes no arguments");
-        }
+        invocation.requireArguments(0, "top takes no arguments");
         long limit = invocation.number("limit");
         if (limit < 1) {
             throw Invocation.badArguments("--limit must be at least 1");

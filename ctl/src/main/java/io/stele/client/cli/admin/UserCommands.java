@@ -16,7 +16,7 @@ public final class UserCommands {
     private UserCommands() {}
 
     public static int add(Invocation invocation) {
-        String given = name(invocation, "user add command requires user name as its argument");
+        String given = invocation.argument("user add command requires user name as its argument");
         OutputFormat format = invocation.format();
         String flag = invocation.text("new-user-password");
         int colon = given.indexOf(':');
@@ -45,12 +45,12 @@ public final class UserCommands {
     }
 
     public static int delete(Invocation invocation) {
-        String name = name(invocation, "user delete command requires user name as its argument");
+        String name = invocation.argument("user delete command requires user name as its argument");
         return AuthCommands.change(invocation, auth -> auth.deleteUser(Octets.text(name)), "User " + name + " deleted");
     }
 
     public static int get(Invocation invocation) {
-        String name = name(invocation, "user get command requires user name as its argument");
+        String name = invocation.argument("user get command requires user name as its argument");
         boolean detail = invocation.flag("detail");
         OutputFormat format = invocation.format();
         if (!detail && format instanceof FieldsFormat) {
@@ -71,9 +71,7 @@ public final class UserCommands {
     }
 
     public static int list(Invocation invocation) {
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments("user list command requires no arguments");
-        }
+        invocation.requireArguments(0, "user list command requires no arguments");
         OutputFormat format = invocation.format();
         if (format instanceof FieldsFormat) {
             throw FieldsFormat.unsupported();
@@ -83,7 +81,7 @@ public final class UserCommands {
     }
 
     public static int passwd(Invocation invocation) {
-        String name = name(invocation, "user passwd command requires user name as its argument");
+        String name = invocation.argument("user passwd command requires user name as its argument");
         OutputFormat format = invocation.format();
         String password = password(invocation, name);
         format.done(
@@ -94,7 +92,8 @@ public final class UserCommands {
     }
 
     public static int grantRole(Invocation invocation) {
-        List<String> names = names(invocation, "user grant command requires user name and role name as its argument");
+        List<String> names =
+                invocation.requireArguments(2, "user grant command requires user name and role name as its argument");
         return AuthCommands.change(
                 invocation,
                 auth -> auth.grantRole(Octets.text(names.get(0)), Octets.text(names.get(1))),
@@ -102,25 +101,12 @@ public final class UserCommands {
     }
 
     public static int revokeRole(Invocation invocation) {
-        List<String> names = names(invocation, "user revoke-role requires user name and role name as its argument");
+        List<String> names =
+                invocation.requireArguments(2, "user revoke-role requires user name and role name as its argument");
         return AuthCommands.change(
                 invocation,
                 auth -> auth.revokeRole(Octets.text(names.get(0)), Octets.text(names.get(1))),
                 "Role " + names.get(1) + " is revoked from user " + names.get(0));
-    }
-
-    private static String name(Invocation invocation, String complaint) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments(complaint);
-        }
-        return invocation.arguments().get(0);
-    }
-
-    private static List<String> names(Invocation invocation, String complaint) {
-        if (invocation.arguments().size() != 2) {
-            throw Invocation.badArguments(complaint);
-        }
-        return invocation.arguments();
     }
 
     /** Prompts twice, or reads the first word of standard input. */

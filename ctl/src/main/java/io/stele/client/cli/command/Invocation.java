@@ -37,6 +37,19 @@ public final class Invocation {
         return line.arguments();
     }
 
+    /** The arguments, of which there must be exactly this many. */
+    public List<String> requireArguments(int count, String complaint) {
+        if (arguments().size() != count) {
+            throw badArguments(complaint);
+        }
+        return arguments();
+    }
+
+    /** The only argument. */
+    public String argument(String complaint) {
+        return requireArguments(1, complaint).get(0);
+    }
+
     public Command root() {
         return line.command().root();
     }

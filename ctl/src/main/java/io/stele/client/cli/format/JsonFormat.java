@@ -26,6 +26,7 @@ import io.stele.client.cli.text.Console;
 import io.stele.client.cli.text.JsonText;
 import io.stele.client.cli.text.Octets;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** One JSON object on one line, with etcd's names: bytes in base64, fields that are zero left out. */
 public final class JsonFormat implements OutputFormat {
@@ -44,9 +45,13 @@ public final class JsonFormat implements OutputFormat {
     }
 
     private static JsonText header(JsonText json, Header header) {
-        json.begin("header");
-        headerFields(json, header);
-        return json.end();
+        return json.objectIfSet("header", header, JsonFormat::headerFields);
+    }
+
+    private <T> void print(T reply, BiConsumer<JsonText, T> fields) {
+        JsonText json = new JsonText().begin();
+        fields.accept(json, reply);
+        println(json.end());
     }
 
     private static void headerFields(JsonText json, Header header) {
@@ -65,53 +70,27 @@ public final class JsonFormat implements OutputFormat {
                 .numberIfSet("lease", pair.lease());
     }
 
-    private static void pairs(JsonText json, String name, List<KeyValue> pairs) {
-        if (pairs.isEmpty()) {
-            return;
-        }
-        json.beginList(name);
-        for (KeyValue pair : pairs) {
-            json.begin();
-            pairFields(json, pair);
-            json.end();
-        }
-        json.endList();
-    }
-
     private static void putFields(JsonText json, PutResult reply) {
-        header(json, reply.header());
-        if (reply.previous() != null) {
-            json.begin("prev_kv");
-            pairFields(json, reply.previous());
-            json.end();
-        }
+        header(json, reply.header()).objectIfSet("prev_kv", reply.previous(), JsonFormat::pairFields);
     }
 
     private static void rangeFields(JsonText json, GetResult reply) {
         header(json, reply.header());
-        pairs(json, "kvs", reply.pairs());
+        json.objectsIfSet("kvs", reply.pairs(), JsonFormat::pairFields);
         json.flagIfSet("more", reply.more()).numberIfSet("count", reply.count());
     }
 
     private static void deleteFields(JsonText json, DeleteResult reply) {
         header(json, reply.header());
         json.numberIfSet("deleted", reply.deleted());
-        pairs(json, "prev_kvs", reply.previous());
+        json.objectsIfSet("prev_kvs", reply.previous(), JsonFormat::pairFields);
     }
 
     private static void txnFields(JsonText json, TxnResult reply) {
         header(json, reply.header());
         json.flagIfSet("succeeded", reply.succeeded());
-        if (reply.results().isEmpty()) {
-            return;
-        }
-        json.beginList("responses");
-        for (OpResult part : reply.results()) {
-            json.begin().begin("Response");
-            part(json, part);
-            json.end().end();
-        }
-        json.endList();
+        json.objectsIfSet(
+                "responses", reply.results(), (item, part) -> item.objectIfSet("Response", part, JsonFormat::part));
     }
 
     private static void part(JsonText json, OpResult part) {
@@ -130,21 +109,13 @@ public final class JsonFormat implements OutputFormat {
     @Override
     public void watched(Header header, List<Event> events, WatchEnd end) {
         JsonText json = new JsonText().begin();
-        headerFields(json.begin("Header"), header);
-        json.end();
-        json.beginList("Events");
-        for (Event event : events) {
-            json.begin().numberIfSet("type", event.deletion() ? 1 : 0);
-            json.flagIfSet("entered", event.entered()).flagIfSet("left", event.left());
-            pairFields(json.begin("kv"), event.pair());
-            json.end();
-            if (event.previous() != null) {
-                pairFields(json.begin("prev_kv"), event.previous());
-                json.end();
-            }
-            json.end();
-        }
-        json.endList();
+        json.objectIfSet("Header", header, JsonFormat::headerFields);
+        json.objects("Events", events, (item, event) -> {
+            item.numberIfSet("type", event.deletion() ? 1 : 0);
+            item.flagIfSet("entered", event.entered()).flagIfSet("left", event.left());
+            item.objectIfSet("kv", event.pair(), JsonFormat::pairFields);
+            item.objectIfSet("prev_kv", event.previous(), JsonFormat::pairFields);
+        });
         json.number("CompactRevision", end == null ? 0 : end.compactRevision())
                 .flag("Canceled", end != null)
                 .flag("Created", false);
@@ -153,30 +124,22 @@ public final class JsonFormat implements OutputFormat {
 
     @Override
     public void put(PutResult reply) {
-        JsonText json = new JsonText().begin();
-        putFields(json, reply);
-        println(json.end());
+        print(reply, JsonFormat::putFields);
     }
 
     @Override
     public void range(GetResult reply) {
-        JsonText json = new JsonText().begin();
-        rangeFields(json, reply);
-        println(json.end());
+        print(reply, JsonFormat::rangeFields);
     }
 
     @Override
     public void delete(DeleteResult reply) {
-        JsonText json = new JsonText().begin();
-        deleteFields(json, reply);
-        println(json.end());
+        print(reply, JsonFormat::deleteFields);
     }
 
     @Override
     public void txn(TxnResult reply) {
-        JsonText json = new JsonText().begin();
-        txnFields(json, reply);
-        println(json.end());
+        print(reply, JsonFormat::txnFields);
     }
 
     @Override
@@ -215,11 +178,8 @@ public final class JsonFormat implements OutputFormat {
     public void leases(LeaseListResult reply) {
         JsonText json = new JsonText().begin();
         headerFields(json, reply.header());
-        json.beginList("leases");
-        for (long id : reply.leaseIds()) {
-            json.begin().number("id", id).end();
-        }
-        println(json.endList().end());
+        println(json.objects("leases", reply.leaseIds(), (item, id) -> item.number("id", id))
+                .end());
     }
 
     @Override
@@ -251,20 +211,14 @@ public final class JsonFormat implements OutputFormat {
         JsonText json = memberHeader(reply.header());
         for (Member member : reply.members()) {
             if (member.id() == reply.changedId()) {
-                memberFields(json.begin("member"), member);
-                json.end();
+                json.objectIfSet("member", member, this::memberFields);
             }
         }
         printMembers(json, reply);
     }
 
     private void printMembers(JsonText json, MemberListResult reply) {
-        json.beginList("members");
-        for (Member member : reply.members()) {
-            memberFields(json.begin(), member);
-            json.end();
-        }
-        println(json.endList().end());
+        println(json.objects("members", reply.members(), this::memberFields).end());
     }
 
     @Override
@@ -308,15 +262,10 @@ public final class JsonFormat implements OutputFormat {
     @Override
     public void alarms(AlarmResult reply) {
         JsonText json = header(new JsonText().begin(), reply.header());
-        if (!reply.alarms().isEmpty()) {
-            json.beginList("alarms");
-            for (Alarm alarm : reply.alarms()) {
-                json.begin().unsignedIfSet("memberID", alarm.memberId());
-                json.numberIfSet("alarm", alarm.kind() == Alarm.Kind.NOSPACE ? 1 : 2)
-                        .end();
-            }
-            json.endList();
-        }
+        json.objectsIfSet("alarms", reply.alarms(), (item, alarm) -> {
+            item.unsignedIfSet("memberID", alarm.memberId());
+            item.numberIfSet("alarm", alarm.kind() == Alarm.Kind.NOSPACE ? 1 : 2);
+        });
         println(json.end());
     }
 
@@ -372,17 +321,11 @@ public final class JsonFormat implements OutputFormat {
     @Override
     public void role(String name, AuthResult reply) {
         JsonText json = header(new JsonText().begin(), reply.header());
-        if (!reply.permissions().isEmpty()) {
-            json.beginList("perm");
-            for (Permission permission : reply.permissions()) {
-                json.begin()
-                        .numberIfSet("permType", typeNumber(permission.type()))
-                        .bytesIfSet("key", Octets.of(permission.key()))
-                        .bytesIfSet("range_end", Octets.of(permission.rangeEnd()))
-                        .end();
-            }
-            json.endList();
-        }
+        json.objectsIfSet("perm", reply.permissions(), (item, permission) -> {
+            item.numberIfSet("permType", typeNumber(permission.type()));
+            item.bytesIfSet("key", Octets.of(permission.key()));
+            item.bytesIfSet("range_end", Octets.of(permission.rangeEnd()));
+        });
         println(json.end());
     }
 
@@ -410,11 +353,7 @@ public final class JsonFormat implements OutputFormat {
         JsonText json = new JsonText().beginList();
         for (Health health : list) {
             json.begin().text("endpoint", health.endpoint()).flag("health", health.healthy());
-            json.text("took", health.took());
-            if (!health.error().isEmpty()) {
-                json.text("error", health.error());
-            }
-            json.end();
+            json.text("took", health.took()).textIfSet("error", health.error()).end();
         }
         println(json.endList());
     }
@@ -436,11 +375,7 @@ public final class JsonFormat implements OutputFormat {
                     .numberIfSet("raftIndex", status.raftIndex())
                     .unsignedIfSet("raftTerm", status.header().raftTerm())
                     .numberIfSet("raftAppliedIndex", status.raftAppliedIndex());
-            if (!Octets.utf8(status.errors()).isEmpty()) {
-                json.beginList("errors");
-                Octets.utf8(status.errors()).forEach(json::text);
-                json.endList();
-            }
+            texts(json, "errors", Octets.utf8(status.errors()));
             json.numberIfSet("dbSizeInUse", status.dbLengthInUse())
                     .flagIfSet("isLearner", status.isLearner())
                     .textIfSet("storageVersion", Octets.utf8(status.storageVersion()))

@@ -50,11 +50,7 @@ public final class TableFormat implements ListFormat {
 
     @Override
     public void hashes(List<EndpointHash> list) {
-        List<List<String>> rows = new ArrayList<>();
-        for (EndpointHash hash : list) {
-            rows.add(hashRow(hash));
-        }
-        draw(HASH_TITLES, rows);
+        draw(HASH_TITLES, list.stream().map(TableFormat::hashRow).toList());
     }
 
     /** A checksum's cells, which the simple format also prints, separated by commas. */
@@ -76,15 +72,11 @@ public final class TableFormat implements ListFormat {
 
     @Override
     public void status(List<EndpointStatus> list) {
-        List<List<String>> rows = new ArrayList<>();
-        for (EndpointStatus status : list) {
-            rows.add(statusRow(status));
-        }
         List<String> titles = new ArrayList<>(STATUS_TITLES);
         if (!list.isEmpty() && list.get(0).levels() != null) {
             titles.addAll(List.of("MEMBER FEATURE LEVEL", "CLUSTER FEATURE LEVEL"));
         }
-        draw(titles, rows);
+        draw(titles, list.stream().map(TableFormat::statusRow).toList());
     }
 
     @Override
@@ -115,11 +107,7 @@ public final class TableFormat implements ListFormat {
 
     @Override
     public void members(MemberListResult reply) {
-        List<List<String>> rows = new ArrayList<>();
-        for (Member member : reply.members()) {
-            rows.add(memberRow(member));
-        }
-        draw(MEMBER_TITLES, rows);
+        draw(MEMBER_TITLES, reply.members().stream().map(TableFormat::memberRow).toList());
     }
 
     /** A member's cells, which the simple format also prints, separated by commas. */

@@ -55,9 +55,7 @@ public final class IndexCommands {
     }
 
     public static int list(Invocation invocation) {
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments("index list takes no arguments");
-        }
+        invocation.requireArguments(0, "index list takes no arguments");
         ListFormat format = invocation.anyFormat();
         format.indexes(await(invocation.client().index().list()));
         return 0;
@@ -71,10 +69,7 @@ public final class IndexCommands {
     }
 
     private static String name(Invocation invocation) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments(
-                    "index " + invocation.line().command().name() + " needs the index name as its only argument");
-        }
-        return invocation.arguments().get(0);
+        return invocation.argument(
+                "index " + invocation.line().command().name() + " needs the index name as its only argument");
     }
 }

@@ -235,9 +235,7 @@ public final class KvCommands {
     }
 
     public static int compaction(Invocation invocation) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments("compaction command needs 1 argument");
-        }
+        invocation.requireArguments(1, "compaction command needs 1 argument");
         long revision;
         try {
             revision = GoNumber.parseLong(invocation.arguments().get(0), 10);

@@ -10,7 +10,6 @@ import io.stele.client.cli.format.OutputFormat;
 import io.stele.client.cli.format.SimpleFormat;
 import io.stele.client.cli.text.CliException;
 import io.stele.client.cli.text.GoNumber;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -21,13 +20,10 @@ public final class LeaseCommands {
     private LeaseCommands() {}
 
     public static int grant(Invocation invocation) {
-        List<String> arguments = invocation.arguments();
-        if (arguments.size() != 1) {
-            throw Invocation.badArguments("lease grant command needs TTL argument");
-        }
+        String text = invocation.argument("lease grant command needs TTL argument");
         long ttl;
         try {
-            ttl = GoNumber.parseLong(arguments.get(0), 10);
+            ttl = GoNumber.parseLong(text, 10);
         } catch (IllegalArgumentException e) {
             throw Invocation.badArguments("bad TTL (" + e.getMessage() + ")");
         }
@@ -109,9 +105,7 @@ public final class LeaseCommands {
     }
 
     private static long lease(Invocation invocation, String otherwise) {
-        if (invocation.arguments().size() != 1) {
-            throw Invocation.badArguments(otherwise);
-        }
+        invocation.requireArguments(1, otherwise);
         try {
             return GoNumber.parseLong(invocation.arguments().get(0), 16);
         } catch (IllegalArgumentException e) {

@@ -68,9 +68,7 @@ public final class TxnCommand {
     }
 
     private static OutputFormat check(Invocation invocation) {
-        if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments("txn command does not accept argument");
-        }
+        invocation.requireArguments(0, "txn command does not accept argument");
         return invocation.format();
     }
 

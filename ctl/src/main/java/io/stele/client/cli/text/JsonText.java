@@ -1,6 +1,8 @@
 package io.stele.client.cli.text;
 
 import java.util.Base64;
+import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Writes JSON as Go's encoder does, into one octet string. The caller keeps the nesting right; `…IfSet` leaves out
@@ -60,6 +62,29 @@ public final class JsonText {
 
     public JsonText endList() {
         return close(']');
+    }
+
+    /** An object whose fields come from the value; nothing if that is null. */
+    public <T> JsonText objectIfSet(String name, T value, BiConsumer<JsonText, T> fields) {
+        if (value != null) {
+            fields.accept(begin(name), value);
+            end();
+        }
+        return this;
+    }
+
+    /** A list with one object for each item. */
+    public <T> JsonText objects(String name, List<T> items, BiConsumer<JsonText, T> fields) {
+        beginList(name);
+        for (T item : items) {
+            fields.accept(begin(), item);
+            end();
+        }
+        return endList();
+    }
+
+    public <T> JsonText objectsIfSet(String name, List<T> items, BiConsumer<JsonText, T> fields) {
+        return items.isEmpty() ? this : objects(name, items, fields);
     }
 
     public JsonText number(String name, long value) {
