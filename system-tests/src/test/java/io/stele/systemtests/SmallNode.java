@@ -1,43 +1,28 @@
 package io.stele.systemtests;
 
-import io.stele.server.config.AutoCompaction;
-import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.FrontEndConfig;
-import io.stele.server.config.ListenUrl;
-import io.stele.server.config.ServerConfig;
-import io.stele.server.config.ThreadingMode;
+import io.stele.testkit.EmbeddedStele;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** The configuration of a single in-process member with small WAL segments and frequent checkpoints. */
+/** A single in-process member with small WAL segments. Closing it throws if the member has failed. */
 public final class SmallNode {
     private SmallNode() {}
 
-    public static ServerConfig config(Path directory) {
-        return config(directory, new ListenUrl("127.0.0.1", 0));
+    /** With frequent checkpoints, and without a quota. */
+    public static EmbeddedStele start(Path directory) {
+        return start(directory, List.of("--checkpoint-bytes=1048576", "--quota-backend-bytes=-1", "--log-level=warn"));
     }
 
-    /** The same, with a given client address. */
-    public static ServerConfig config(Path directory, ListenUrl address) {
-        List<ListenUrl> urls = List.of(address);
-        return new ServerConfig(
-                "test",
-                directory,
-                urls,
-                urls,
-                ClusterConfig.alone("test", "test"),
-                100,
-                1000,
-                ServerConfig.MAX_REQUEST_BYTES_DEFAULT,
-                ServerConfig.MAX_TXN_OPS_DEFAULT,
-                1024 * 1024,
-                4 * 1024 * 1024,
-                0,
-                0,
-                ThreadingMode.SHARED,
-                AutoCompaction.OFF,
-                ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FrontEndConfig.DEFAULT,
-                "warn");
+    /** With the server's defaults, except for these flags. */
+    public static EmbeddedStele start(Path directory, List<String> flags) {
+        Stream<String> own = Stream.of("--name=default", "--data-dir=" + directory);
+        return EmbeddedStele.start(1, Stream.concat(own, flags.stream()).toArray(String[]::new));
+    }
+
+    /** Its host and port. */
+    public static String address(EmbeddedStele node) {
+        return URI.create(node.endpoints()).getAuthority();
     }
 }

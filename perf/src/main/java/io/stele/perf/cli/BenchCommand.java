@@ -87,7 +87,7 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(new KubernetesCommand());
         root.addSubcommand(new ListsCommand());
         root.addSubcommand(new LabelsCommand());
-        root.addSubcommand(new DifferentialCommand(console));
+        root.addSubcommand(new DifferentialCommand());
         root.addSubcommand(new JmhCommand());
         root.registerConverter(Duration.class, new DurationConverter());
         root.setUsageHelpWidth(120);

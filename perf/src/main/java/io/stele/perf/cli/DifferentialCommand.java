@@ -3,30 +3,25 @@ package io.stele.perf.cli;
 import io.stele.perf.differential.DifferentialPlan;
 import io.stele.perf.differential.DifferentialResult;
 import io.stele.perf.differential.DifferentialRun;
+import io.stele.perf.option.Subcommand;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.IntConsumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code stele-bench differential}: compares Stele's responses with etcd's. */
 @Command(
         name = "differential",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Sends the same gRPC requests to Stele and etcd and compares responses, codes and error texts.",
             "Covers keys, transactions, compaction, leases, watches, users, roles, maintenance and membership.",
             "Starts both servers unless endpoints are given. Exits with 1 if a response differs."
         })
-final class DifferentialCommand implements Callable<Integer> {
+final class DifferentialCommand extends Subcommand {
     private static final int PERCENT = 100;
 
     @Option(names = "--requests", paramLabel = "N", description = "Number of requests. Default: ${DEFAULT-VALUE}")
@@ -61,29 +56,14 @@ final class DifferentialCommand implements Callable<Integer> {
             description = "An empty etcd server. Default: start the etcd on the PATH")
     private String peer;
 
-    @Spec
-    private CommandSpec spec;
-
-    private final Console console;
-
-    DifferentialCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (requests < 1 || userPercent < 0 || userPercent > PERCENT) {
-            throw new ParameterException(
-                    spec.commandLine(), "--requests must be positive, --users between 0 and " + PERCENT);
-        }
-        if ((endpoint == null) != (peer == null)) {
-            throw new ParameterException(spec.commandLine(), "--endpoints and --peer-endpoints go together");
-        }
+        require(
+                requests >= 1 && userPercent >= 0 && userPercent <= PERCENT,
+                "--requests must be positive, --users between 0 and " + PERCENT);
+        require((endpoint == null) == (peer == null), "--endpoints and --peer-endpoints go together");
         DifferentialPlan plan = new DifferentialPlan(requests, seed, userPercent, auth);
-        IntConsumer progress = done -> {
-            console.out().println("requests " + Figures.count(done) + " of " + Figures.count(requests));
-            console.out().flush();
-        };
+        IntConsumer progress = done -> print("requests " + Figures.count(done) + " of " + Figures.count(requests));
         DifferentialResult result = endpoint == null
                 ? DifferentialRun.run(plan, progress)
                 : DifferentialRun.run(plan, endpoint, peer, progress);
@@ -101,16 +81,14 @@ final class DifferentialCommand implements Callable<Integer> {
                     Figures.count(kind.getValue()),
                     Figures.count(result.refused().getOrDefault(kind.getKey(), 0))));
         }
-        console.out().print(TextTable.format(List.of("request", "sent", "refused"), rows));
-        console.out()
-                .println("compared with etcd " + result.etcdVersion()
-                        + (auth ? "; permission denied: " + Figures.count(result.denied()) : ""));
-        result.omissions().forEach(omission -> console.out().println("omitted  " + omission));
-        result.explained().forEach((cause, count) -> console.out().println("known    " + count + " times: " + cause));
-        result.differences().forEach(difference -> console.out().println("differs  " + difference));
-        console.out()
-                .println((result.differences().isEmpty() ? "PASS" : "FAIL") + "  " + Figures.count(sent)
-                        + " requests of seed " + seed + ", "
-                        + result.differences().size() + " unexplained differences");
+        out().print(TextTable.format(List.of("request", "sent", "refused"), rows));
+        print("compared with etcd " + result.etcdVersion()
+                + (auth ? "; permission denied: " + Figures.count(result.denied()) : ""));
+        result.omissions().forEach(omission -> print("omitted  " + omission));
+        result.explained().forEach((cause, count) -> print("known    " + count + " times: " + cause));
+        result.differences().forEach(difference -> print("differs  " + difference));
+        print((result.differences().isEmpty() ? "PASS" : "FAIL") + "  " + Figures.count(sent)
+                + " requests of seed " + seed + ", "
+                + result.differences().size() + " unexplained differences");
     }
 }

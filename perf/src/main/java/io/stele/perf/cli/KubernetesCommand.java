@@ -146,11 +146,7 @@ final class KubernetesCommand extends ConsoleCommand {
         }));
         List<List<String>> rows = new ArrayList<>();
         for (String name : names) {
-            List<String> row = new ArrayList<>(List.of(name + " p50 / p99 / max"));
-            for (KubernetesResult result : results) {
-                row.add(times(result, name));
-            }
-            rows.add(row);
+            rows.add(row(results, name + " p50 / p99 / max", result -> times(result, name)));
         }
         rows.add(row(results, "resident memory, max", result -> Figures.bytes(result.residentBytes())));
         rows.add(row(results, "anonymous memory, max", result -> Figures.bytes(result.anonymousBytes())));

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code stele-bench labels}: label queries against listing and filtering on etcd, and the cost of an index. */
 @Command(
@@ -73,7 +72,6 @@ final class LabelsCommand extends ConsoleCommand {
 
     private void print(String name, String figure) {
         print(String.format(Locale.ROOT, "%-34s %s", name, figure));
-        out().flush();
     }
 
     private LabelsPlan plan() {
@@ -82,18 +80,13 @@ final class LabelsCommand extends ConsoleCommand {
         between("--value-size", valueSize, LabelsPlan.VALUE_SIZE_MIN, VALUE_SIZE_MAX);
         between("--rounds", rounds, 1, ROUNDS_MAX);
         between("--puts", puts, 1, COUNT_MAX / ROUNDS_MAX);
-        if (objects % LabelsPlan.OBJECTS_STEP != 0 || largeObjects % LabelsPlan.OBJECTS_STEP != 0) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--objects and --large-objects must be multiples of " + LabelsPlan.OBJECTS_STEP);
-        }
+        require(
+                objects % LabelsPlan.OBJECTS_STEP == 0 && largeObjects % LabelsPlan.OBJECTS_STEP == 0,
+                "--objects and --large-objects must be multiples of " + LabelsPlan.OBJECTS_STEP);
         return new LabelsPlan(objects, largeObjects, valueSize, puts, rounds, duration);
     }
 
     private void between(String option, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new ParameterException(
-                    spec.commandLine(), option + " must be between " + min + " and " + max + ", not " + value);
-        }
+        require(value >= min && value <= max, option + " must be between " + min + " and " + max + ", not " + value);
     }
 }

@@ -1,8 +1,6 @@
 package io.stele.perf.crash;
 
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
-import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
@@ -118,9 +116,7 @@ public final class ClusterCrashLoop {
     public List<String> run(int rounds, List<Fault> faults, Duration rest) throws IOException, InterruptedException {
         try (pauses;
                 ProcessCluster cluster = ProcessCluster.start(directory, memberCount, flags, hosts);
-                SteleClient client = SteleClient.connect(new ClientContext()
-                        .endpoints(String.join(",", cluster.endpoints()))
-                        .requestTimeout(TIMEOUT))) {
+                SteleClient client = cluster.connect(TIMEOUT)) {
             List<CompletableFuture<Void>> load = new ArrayList<>();
             for (int key = 0; key < KEYS; key++) {
                 int register = key;
@@ -210,7 +206,7 @@ public final class ClusterCrashLoop {
 
     private void verifyAll(SteleClient client) {
         for (int key = 0; key < KEYS; key++) {
-            long number = number(client.kv().get(key(key)).join(), null);
+            long number = number(client.kv().get(key(key)).join().first());
             if (number != histories[key].acknowledged()) {
                 violations.add(key(key) + ": " + number + " in the end, but " + histories[key].acknowledged()
                         + " was acknowledged last");
@@ -249,12 +245,8 @@ public final class ClusterCrashLoop {
         return Bytes.of("register/" + key);
     }
 
-    /** The number read, or 0 for a missing key. Stores the key's version in {@code version}. */
-    private static long number(GetResult result, long[] version) {
-        KeyValue pair = result.first();
-        if (version != null) {
-            version[0] = pair == null ? 0 : pair.version();
-        }
+    /** The number read, or 0 for a missing key. */
+    private static long number(KeyValue pair) {
         return pair == null ? 0 : Long.parseLong(pair.value().utf8());
     }
 
@@ -298,9 +290,9 @@ public final class ClusterCrashLoop {
     private CompletableFuture<Void> read(SteleClient client, int key) {
         long floor = histories[key].onRead();
         return labelled(key, "read", client.kv().get(key(key))).thenAccept(result -> {
-            long[] version = new long[1];
-            long number = number(result, version);
-            String violation = histories[key].check("register/" + key, floor, number, version[0]);
+            KeyValue pair = result.first();
+            String violation =
+                    histories[key].check("register/" + key, floor, number(pair), pair == null ? 0 : pair.version());
             if (violation != null) {
                 violations.add(violation);
             }

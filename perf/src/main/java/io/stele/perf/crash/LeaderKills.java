@@ -1,7 +1,6 @@
 package io.stele.perf.crash;
 
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.Completion;
 import io.stele.perf.process.ProcessCluster;
@@ -36,9 +35,7 @@ public final class LeaderKills implements WatchedServers, AutoCloseable {
             directory.close(); // prints where the members' logs are
             throw e;
         }
-        client = SteleClient.connect(new ClientContext()
-                .endpoints(String.join(",", cluster.endpoints()))
-                .requestTimeout(TIMEOUT));
+        client = cluster.connect(TIMEOUT);
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class RejoinRun {
     /** Starts a cluster in the directory and measures it. */
     public RejoinResult run(List<String> flags) throws IOException, InterruptedException {
         try (ProcessCluster cluster = ProcessCluster.start(directory, plan.members(), flags);
-                SteleClient client = connect(String.join(",", cluster.endpoints()))) {
+                SteleClient client = cluster.connect(TIMEOUT)) {
 
             byte[] bytes = new byte[plan.valueLength()];
             new Random(1).nextBytes(bytes);

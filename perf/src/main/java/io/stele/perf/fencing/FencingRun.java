@@ -7,6 +7,7 @@ import io.stele.client.SteleClient;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -33,7 +33,7 @@ public final class FencingRun {
     private final FencingPlan plan;
     private final String endpoints;
     private final FencedKeys keys;
-    private final Histogram handovers = new ConcurrentHistogram(1_000, HANDOVER_MAX_NS, 3);
+    private final Histogram handovers = Pacing.latencies();
     private final List<String> violations = new ArrayList<>();
     private int pauses;
     private int believed;

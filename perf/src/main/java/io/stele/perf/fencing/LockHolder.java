@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /**
  * The process that is paused. It takes locks, each on its own lease, writes the protected resources, waits for a line
@@ -88,15 +89,11 @@ public final class LockHolder {
                                 + guarded + " " + unguarded);
     }
 
-    private interface Step<T> {
-        CompletableFuture<T> begin(int number);
-    }
-
     /** Starts all calls, then waits for each. */
-    private static <T> List<T> inOrder(int count, Step<T> step) {
+    private static <T> List<T> inOrder(int count, IntFunction<CompletableFuture<T>> step) {
         List<CompletableFuture<T>> begun = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            begun.add(step.begin(i));
+            begun.add(step.apply(i));
         }
         return begun.stream().map(CompletableFuture::join).toList();
     }

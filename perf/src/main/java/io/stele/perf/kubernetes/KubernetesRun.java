@@ -6,11 +6,14 @@ import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Reason;
 import io.stele.perf.platform.ServerMemory;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -59,7 +63,8 @@ public final class KubernetesRun implements AutoCloseable {
     private final ObjectBytes bytes;
     private final WriteLog log;
     private final Differences differences = new Differences();
-    private final KubernetesResult result = new KubernetesResult();
+    private final Map<String, ConcurrentHistogram> histograms = new LinkedHashMap<>();
+    private final Map<String, Double> rates = new LinkedHashMap<>();
     private final ApiServer writer;
     private final ApiServer reader;
     private final List<ApiServer> watchServers = new ArrayList<>();
@@ -115,13 +120,13 @@ public final class KubernetesRun implements AutoCloseable {
             ApiServer server = new ApiServer(endpoint, access);
             watchServers.add(server);
             Resource resource = i < plan.watchers() ? Resource.PODS : Resource.EVENTS;
-            watches.add(new ObjectWatch(server, bytes, resource, fromRevision, differences, result.time(BOOKMARK)));
+            watches.add(new ObjectWatch(server, bytes, resource, fromRevision, differences, time(BOOKMARK)));
         }
     }
 
     /** Runs one phase, and returns when the watchers have seen all its writes. */
     public void run(Phase phase) throws InterruptedException {
-        watches.forEach(watch -> watch.lag(result.time("watch lag of " + phase.label() + "s")));
+        watches.forEach(watch -> watch.lag(time("watch lag of " + phase.label() + "s")));
         var bookmarks = clock.scheduleAtFixedRate(
                 () -> watches.forEach(ObjectWatch::askForBookmark),
                 BOOKMARK_INTERVAL_MS,
@@ -142,8 +147,7 @@ public final class KubernetesRun implements AutoCloseable {
         for (int object = 0; object < plan.objects(); object++) {
             write(object, 0, "create");
         }
-        drain();
-        result.rate("create", plan.objects() / ((System.nanoTime() - beginNs) / 1e9));
+        drain("create", plan.objects(), beginNs);
     }
 
     private void update() throws InterruptedException {
@@ -160,8 +164,7 @@ public final class KubernetesRun implements AutoCloseable {
             }
             write(object, 1, "update");
         }
-        drain();
-        result.rate("update", plan.objects() / ((System.nanoTime() - beginNs) / 1e9));
+        drain("update", plan.objects(), beginNs);
         compactor.cancel(false);
         over.complete(null);
         lister.join();
@@ -169,8 +172,8 @@ public final class KubernetesRun implements AutoCloseable {
 
     private void list() {
         for (int i = 0; i < plan.lists(); i++) {
-            lists.paged(plan.pageLimit(), result.time("page"), result.time("paged list"));
-            lists.full(result.time("full list"));
+            lists.paged(plan.pageLimit(), time("page"), time("paged list"));
+            lists.full(time("full list"));
         }
     }
 
@@ -181,17 +184,13 @@ public final class KubernetesRun implements AutoCloseable {
             write(object, WriteLog.DELETED, "delete");
             count++;
         }
-        drain();
-        result.rate("delete", count / ((System.nanoTime() - beginNs) / 1e9));
+        drain("delete", count, beginNs);
     }
 
     private void write(int object, int generation, String what) throws InterruptedException {
         permits.acquire();
-        if (failure.get() != null) {
-            permits.release();
-            throw new BenchException("a write failed: " + Reason.of(failure.get()), failure.get());
-        }
-        Histogram times = result.time(what);
+        throwIfFailed();
+        Histogram times = time(what);
         long leaseId = Resource.of(object) == Resource.EVENTS && generation >= 0 ? leaseOf(object) : 0;
         ByteString key = bytes.key(object);
         long sentNs = System.nanoTime();
@@ -253,8 +252,8 @@ public final class KubernetesRun implements AutoCloseable {
 
     private void listUntil(CompletableFuture<Void> over) {
         while (!over.isDone()) {
-            lists.paged(plan.pageLimit(), result.time("page beside updates"), result.time("paged list beside updates"));
-            lists.full(result.time("full list beside updates"));
+            lists.paged(plan.pageLimit(), time("page beside updates"), time("paged list beside updates"));
+            lists.full(time("full list beside updates"));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LIST_PAUSE_MS));
         }
     }
@@ -275,18 +274,28 @@ public final class KubernetesRun implements AutoCloseable {
             long beginNs = System.nanoTime();
             watches.forEach(watch -> watch.compacted(revision));
             writer.compact(revision).join();
-            result.time("compact").recordValue(System.nanoTime() - beginNs);
+            time("compact").recordValue(System.nanoTime() - beginNs);
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
         }
     }
 
-    private void drain() throws InterruptedException {
+    /** Waits for the writes of a phase, and notes their rate. */
+    private void drain(String what, int count, long beginNs) throws InterruptedException {
         permits.acquire(plan.inFlight());
         permits.release(plan.inFlight());
+        throwIfFailed();
+        rates.put(what, count / ((System.nanoTime() - beginNs) / 1e9));
+    }
+
+    private void throwIfFailed() {
         if (failure.get() != null) {
             throw new BenchException("a write failed: " + Reason.of(failure.get()), failure.get());
         }
+    }
+
+    private ConcurrentHistogram time(String what) {
+        return histograms.computeIfAbsent(what, name -> Pacing.latencies());
     }
 
     private void awaitWatches() {
@@ -314,12 +323,17 @@ public final class KubernetesRun implements AutoCloseable {
 
     /** Checks all lists and events against the writes, and returns the result. */
     public KubernetesResult finish() {
-        lists.full(result.time("last list"));
+        lists.full(time("last list"));
         watches.forEach(watch -> watch.verify(log));
         lists.verify(log);
-        result.verified(differences.list(), differences.count(), lists.expiredCount());
-        result.memory(memory.residentMax(), memory.anonymousMax());
-        return result;
+        return new KubernetesResult(
+                histograms,
+                rates,
+                memory.residentMax(),
+                memory.anonymousMax(),
+                lists.expiredCount(),
+                differences.count(),
+                differences.list());
     }
 
     @Override

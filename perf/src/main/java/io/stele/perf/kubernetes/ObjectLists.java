@@ -21,15 +21,8 @@ final class ObjectLists {
     private long expiredCount;
 
     /** What a list held: the mod revision of each object. */
-    private static final class Listed {
-        private final long revision;
-        private final long[] revisions;
-
-        Listed(long revision, long[] revisions) {
-            this.revision = revision;
-            this.revisions = revisions;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Listed(long revision, long[] revisions) {}
 
     ObjectLists(ApiServer server, ObjectBytes bytes, int objects, Differences differences) {
         this.server = server;

@@ -183,12 +183,7 @@ public final class LabelsRun {
 
     /** Leaves out the warm-up rounds. */
     private static double median(List<Double> rounds) {
-        double[] sorted = rounds.stream()
-                .skip(WARM_UP_ROUNDS)
-                .mapToDouble(Double::doubleValue)
-                .sorted()
-                .toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return Figures.median(rounds.stream().skip(WARM_UP_ROUNDS).mapToDouble(Double::doubleValue));
     }
 
     /** Writes a run of numbered objects, and returns the puts per second. */

@@ -2,6 +2,7 @@ package io.stele.perf.lease;
 
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Reason;
 import io.stele.perf.process.ProcessPauses;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -40,7 +40,7 @@ public final class LeaseRun {
     private final AtomicLong ttl = new AtomicLong();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private volatile boolean isOver;
-    private volatile Histogram latency = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
+    private volatile Histogram latency = Pacing.latencies();
 
     /** A fault, injected once for each kill of the plan while the leases are kept alive. */
     @FunctionalInterface
@@ -115,7 +115,7 @@ public final class LeaseRun {
 
     private Histogram takeLatency() {
         Histogram taken = latency;
-        latency = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
+        latency = Pacing.latencies();
         return taken;
     }
 
@@ -244,11 +244,5 @@ public final class LeaseRun {
         while (ledger.endedCount() < plan.leases() && System.nanoTime() < deadlineNs) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
-    }
-
-    /** Runs without TLS or a user. */
-    public static LeaseResult run(LeasePlan plan, String target, List<String> endpoints, Trouble trouble)
-            throws InterruptedException {
-        return run(plan, target, Access.PLAINTEXT, endpoints, trouble);
     }
 }

@@ -34,7 +34,6 @@ import org.HdrHistogram.Histogram;
 public final class ListsRun {
     private static final int LOAD_IN_FLIGHT = 64;
     private static final int WINDOW = 1 << 20;
-    private static final long LATENCY_MAX_NS = TimeUnit.HOURS.toNanos(1);
 
     private final ListsPlan plan;
     private final String endpoint;
@@ -81,7 +80,7 @@ public final class ListsRun {
         memory.reset();
         long residentBefore = memory.residentMax();
         long anonymousBefore = memory.anonymousMax();
-        ConcurrentHistogram times = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
+        ConcurrentHistogram times = Pacing.latencies();
         List<CompletableFuture<Long>> lists = new ArrayList<>();
         for (int i = 0; i < plan.lists(); i++) {
             long beginNs = System.nanoTime();

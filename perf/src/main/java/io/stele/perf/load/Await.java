@@ -8,7 +8,6 @@ import java.util.concurrent.TimeoutException;
 /** A completion that a thread waits for, used before and after a run. */
 public final class Await implements Completion {
     private final CompletableFuture<Long> keyCount = new CompletableFuture<>();
-    private Object attachment;
 
     @Override
     public void onSuccess(long replyKeyCount, long bytes) {
@@ -18,16 +17,6 @@ public final class Await implements Completion {
     @Override
     public void onFailure(String reason) {
         keyCount.completeExceptionally(new BenchException(reason));
-    }
-
-    @Override
-    public Object attachment() {
-        return attachment;
-    }
-
-    @Override
-    public void attach(Object newAttachment) {
-        attachment = newAttachment;
     }
 
     /** The reply's key count. */

@@ -14,7 +14,10 @@ public interface Completion {
     void onFailure(String reason);
 
     /** What the session keeps with this completion from one operation to the next; null at first. */
-    Object attachment();
+    default Object attachment() {
+        return null;
+    }
 
-    void attach(Object attachment);
+    /** Only a completion that is used again needs to keep it. */
+    default void attach(Object attachment) {}
 }

@@ -16,6 +16,11 @@ public final class Pacing {
 
     private Pacing() {}
 
+    /** A histogram for times from a microsecond to an hour, which any thread may record. */
+    public static ConcurrentHistogram latencies() {
+        return new ConcurrentHistogram(1_000, TimeUnit.HOURS.toNanos(1), 3);
+    }
+
     /** Sleeps and never spins, because the servers may need this core. */
     public static void waitUntil(long dueNs) {
         for (long leftNs = dueNs - System.nanoTime(); leftNs > 0; leftNs = dueNs - System.nanoTime()) {
@@ -48,7 +53,7 @@ public final class Pacing {
     /** Puts at a fixed rate until {@code over} completes. Latency counts from when a put was due. */
     public static Histogram paced(int putsPerSecond, Future<?> over, LongFunction<CompletableFuture<?>> put)
             throws InterruptedException {
-        Histogram times = new ConcurrentHistogram(1_000, TimeUnit.HOURS.toNanos(1), 3);
+        Histogram times = latencies();
         long beginNs = System.nanoTime();
         pipeline(PACED_IN_FLIGHT_MAX, number -> {
             long dueNs = beginNs + number * (TimeUnit.SECONDS.toNanos(1) / putsPerSecond);

@@ -27,17 +27,11 @@ final class SteleSession implements Session {
             send(requests, requests.put(key, values, offset, length), reply(completion, length, false), completion);
             return;
         }
-        int result = client.put(
-                requests.keyView(key),
-                0,
-                key.length,
-                requests.valueView(values),
-                offset,
-                length,
-                reply(completion, length, false),
-                0);
+        SteleReply reply = reply(completion, length, false);
+        int result =
+                client.put(requests.keyView(key), 0, key.length, requests.valueView(values), offset, length, reply, 0);
         if (result == SendResult.BACK_PRESSURED) {
-            wait(requests, requests.put(key, values, offset, length), completion);
+            backlog.add(client, requests.buffer(), requests.put(key, values, offset, length), reply, completion);
         } else {
             check(result, completion);
         }
@@ -75,23 +69,21 @@ final class SteleSession implements Session {
     }
 
     private static SteleReply reply(Completion completion, int valueLength, boolean countOnly) {
-        if (!(completion.attachment() instanceof SteleReply)) {
-            completion.attach(new SteleReply(completion));
+        if (completion.attachment() instanceof SteleReply kept) {
+            return kept.expect(valueLength, countOnly);
         }
-        return ((SteleReply) completion.attachment()).expect(valueLength, countOnly);
+        SteleReply reply = new SteleReply(completion);
+        completion.attach(reply);
+        return reply.expect(valueLength, countOnly);
     }
 
     private void send(SteleRequests requests, int length, SteleReply reply, Completion completion) {
         int result = client.send(requests.buffer(), 0, length, reply, 0);
         if (result == SendResult.BACK_PRESSURED) {
-            wait(requests, length, completion);
+            backlog.add(client, requests.buffer(), length, reply, completion);
         } else {
             check(result, completion);
         }
-    }
-
-    private void wait(SteleRequests requests, int length, Completion completion) {
-        backlog.add(client, requests.buffer(), length, (SteleReply) completion.attachment(), completion);
     }
 
     private static void check(int result, Completion completion) {

@@ -17,9 +17,4 @@ public final class Targets {
             default -> throw new BenchException("unknown target '" + name + "'");
         };
     }
-
-    /** Opens a target without TLS or a user. */
-    public static Target open(String name, List<String> endpoints, int connections, int ioThreads) {
-        return open(name, endpoints, Access.PLAINTEXT, connections, ioThreads);
-    }
 }

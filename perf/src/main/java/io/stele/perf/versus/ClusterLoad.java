@@ -1,5 +1,6 @@
 package io.stele.perf.versus;
 
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
@@ -37,7 +38,7 @@ final class ClusterLoad implements AutoCloseable {
         this.cluster = cluster;
         this.board = board;
         String protocol = isNative ? cluster.side().name() : "etcd";
-        target = Targets.open(protocol, cluster.memberEndpoints(), CONNECTIONS, 1);
+        target = Targets.open(protocol, cluster.memberEndpoints(), Access.PLAINTEXT, CONNECTIONS, 1);
         try {
             runner = new LoadRunner(target, CONNECTIONS);
         } catch (RuntimeException e) {

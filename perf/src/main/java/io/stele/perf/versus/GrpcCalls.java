@@ -84,11 +84,6 @@ final class GrpcCalls implements AutoCloseable {
                 .build());
     }
 
-    /** Starts a compaction at the current revision. */
-    void compact() {
-        compactKeeping(0);
-    }
-
     /** Starts a compaction that keeps so many revisions before the current one. */
     void compactKeeping(long revisions) {
         long revision = status().getHeader().getRevision() - revisions;

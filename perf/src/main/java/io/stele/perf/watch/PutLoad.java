@@ -5,7 +5,6 @@ import io.stele.perf.load.Pacing;
 import java.util.BitSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Sends puts in an open or a closed loop, and records which were acknowledged. */
@@ -19,7 +18,7 @@ final class PutLoad {
     private final int valueLength;
     private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
     private final BitSet acknowledged = new BitSet();
-    private volatile Histogram latency = newHistogram();
+    private volatile Histogram latency = Pacing.latencies();
     private long nextPut;
     private long failed;
 
@@ -27,10 +26,6 @@ final class PutLoad {
         this.putter = putter;
         this.keys = keys;
         this.valueLength = Math.max(valueLength, Payload.LENGTH_MIN);
-    }
-
-    static Histogram newHistogram() {
-        return new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
     }
 
     /** A closed loop. */
@@ -41,7 +36,7 @@ final class PutLoad {
         }
         permits.release(IN_FLIGHT_MAX - BULK_IN_FLIGHT);
         drain();
-        latency = newHistogram();
+        latency = Pacing.latencies();
     }
 
     /** An open loop. Latency counts from when a put was due. */
@@ -80,14 +75,13 @@ final class PutLoad {
     /** Returns the latencies so far and resets them. */
     Histogram takeLatency() {
         Histogram taken = latency;
-        latency = newHistogram();
+        latency = Pacing.latencies();
         return taken;
     }
 
     private final class Ended implements Completion {
         private final long number;
         private final long dueNs;
-        private Object attachment;
 
         Ended(long number, long dueNs) {
             this.number = number;
@@ -109,16 +103,6 @@ final class PutLoad {
                 failed++;
             }
             permits.release();
-        }
-
-        @Override
-        public Object attachment() {
-            return attachment;
-        }
-
-        @Override
-        public void attach(Object value) {
-            attachment = value;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.perf.watch;
 
+import io.stele.perf.load.Pacing;
 import java.util.EnumMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
@@ -26,7 +27,7 @@ final class PutTimes {
     PutTimes(PutLoad load) {
         this.load = load;
         for (State state : State.values()) {
-            latencies.put(state, PutLoad.newHistogram());
+            latencies.put(state, Pacing.latencies());
         }
     }
 
@@ -60,7 +61,7 @@ final class PutTimes {
     /** Returns a state's latencies so far and resets them. */
     synchronized Histogram begin(State state) {
         take();
-        return latencies.put(state, PutLoad.newHistogram());
+        return latencies.put(state, Pacing.latencies());
     }
 
     /** Returns a state's latencies so far. */

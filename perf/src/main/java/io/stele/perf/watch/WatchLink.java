@@ -23,11 +23,4 @@ interface WatchLink extends AutoCloseable {
     static byte[] key(long number) {
         return String.format(Locale.ROOT, "%s%010d", PREFIX, number).getBytes(StandardCharsets.US_ASCII);
     }
-
-    /** Opens links. */
-    @FunctionalInterface
-    interface Factory {
-        /** Links are spread over the endpoints by their number. */
-        WatchLink open(int number);
-    }
 }

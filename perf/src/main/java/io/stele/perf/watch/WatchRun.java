@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.HdrHistogram.Histogram;
 
@@ -26,7 +27,9 @@ public final class WatchRun {
     private static final int KILL_AFTERMATH_SECONDS = 2;
 
     private final WatchPlan plan;
-    private final WatchLink.Factory links;
+    /** Links are spread over the endpoints by their number. */
+    private final IntFunction<WatchLink> links;
+
     private final WatchedServers servers;
     private final PutLoad load;
     private final PutTimes times;
@@ -34,7 +37,7 @@ public final class WatchRun {
     private final List<Observer.Lags> lags = new ArrayList<>();
     private final List<Observer> observers = new ArrayList<>();
 
-    private WatchRun(WatchPlan plan, WatchLink.Factory links, WatchedServers servers, Putter puts) {
+    private WatchRun(WatchPlan plan, IntFunction<WatchLink> links, WatchedServers servers, Putter puts) {
         this.plan = plan;
         this.links = links;
         this.servers = servers;
@@ -46,7 +49,7 @@ public final class WatchRun {
     public static WatchResult run(WatchPlan plan, String target, Access access, WatchedServers servers, Putter puts)
             throws InterruptedException {
         List<String> endpoints = servers.endpoints();
-        WatchLink.Factory links = switch (target) {
+        IntFunction<WatchLink> links = switch (target) {
             case "stele" -> number -> new SteleWatchLink(endpoints, access, number);
             case "etcd" -> number -> new EtcdWatchLink(endpoints, access, number);
             default -> throw new BenchException("unknown target '" + target + "'");
@@ -120,7 +123,7 @@ public final class WatchRun {
 
     private void open(long firstRevision) {
         for (int i = 0; i < plan.connections(); i++) {
-            opened.add(links.open(i));
+            opened.add(links.apply(i));
             lags.add(new Observer.Lags());
         }
         for (int i = 0; i < plan.watchers() + plan.keyWatchers(); i++) {
@@ -135,7 +138,7 @@ public final class WatchRun {
 
     /** Puts once more and returns the revision. */
     private long probe() throws InterruptedException {
-        WatchLink link = links.open(0);
+        WatchLink link = links.apply(0);
         try {
             Observer probe = new Observer(-1, 0, new Observer.Lags());
             link.watch(probe);
@@ -172,17 +175,13 @@ public final class WatchRun {
                     TimeUnit.MILLISECONDS.sleep(calmMs / 2);
                     times.warm();
                     TimeUnit.MILLISECONDS.sleep(calmMs - calmMs / 2);
-                    stallAgainAndAgain(calmMs);
+                    while (true) {
+                        stall();
+                        TimeUnit.MILLISECONDS.sleep(calmMs);
+                    }
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-            }
-        }
-
-        private void stallAgainAndAgain(long calmMs) throws InterruptedException {
-            while (true) {
-                stall();
-                TimeUnit.MILLISECONDS.sleep(calmMs);
             }
         }
 
@@ -254,7 +253,7 @@ public final class WatchRun {
 
     private Truth truth(long firstRevision) {
         Truth truth = new Truth(firstRevision);
-        WatchLink link = links.open(0);
+        WatchLink link = links.apply(0);
         try {
             link.watch(truth);
             await(() -> truth.hasAll(load));
@@ -267,7 +266,7 @@ public final class WatchRun {
 
     /** Waits until each watcher has its last event, and returns how many timed out. */
     private long settle(Truth truth) {
-        Predicate<Observer> isBehind = observer -> observer.lastRevision() < truth.lastOf(observer.key());
+        Predicate<Observer> isBehind = observer -> observer.lastRevision() < truth.of(observer.key()).last;
         await(() -> observers.stream().noneMatch(isBehind));
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)); // no further event may arrive
         return observers.stream().filter(isBehind).count();
@@ -285,8 +284,7 @@ public final class WatchRun {
         for (int i = 0; i < observers.size() && violations.size() < VIOLATIONS_SHOWN; i++) {
             Observer observer = observers.get(i);
             Ledger of = truth.of(observer.key());
-            String wrong =
-                    observer.key() < 0 ? observer.check(truth.count, truth.sum) : observer.check(of.count, of.sum);
+            String wrong = observer.check(of.count, of.sum);
             if (wrong != null) {
                 violations.add("watcher " + i + (observer.key() < 0 ? "" : " of key " + observer.key()) + ": " + wrong);
             }
@@ -328,9 +326,6 @@ public final class WatchRun {
         private final long startRevision;
         private final Map<Long, Ledger> byKey = new HashMap<>();
         private final BitSet puts = new BitSet();
-        private long count;
-        private long sum;
-        private long last;
         private long missing;
         private long acknowledged;
 
@@ -353,15 +348,13 @@ public final class WatchRun {
 
         @Override
         public synchronized void onEvent(long revision, long key, long put, long sentNs, long nowNs) {
-            long mixed = Observer.mix(revision);
-            count++;
-            sum += mixed;
-            last = revision;
             puts.set((int) put);
-            Ledger of = byKey.computeIfAbsent(key, k -> new Ledger());
-            of.count++;
-            of.sum += mixed;
-            of.last = revision;
+            for (long watched : new long[] {-1, key}) {
+                Ledger of = byKey.computeIfAbsent(watched, k -> new Ledger());
+                of.count++;
+                of.sum += Observer.mix(revision);
+                of.last = revision;
+            }
         }
 
         synchronized boolean hasAll(PutLoad load) {
@@ -377,26 +370,16 @@ public final class WatchRun {
             missing = wanted.cardinality();
         }
 
-        /** Of one key, or of all keys for a negative one. */
-        long lastOf(long key) {
-            return key < 0 ? last : of(key).last;
-        }
-
-        Ledger of(long key) {
+        /** Of one key, or of all keys for -1. */
+        synchronized Ledger of(long key) {
             return byKey.getOrDefault(key, NOTHING);
         }
     }
 
-    /** The reference events of one key. */
+    /** The reference events of one key, or of all. */
     private static final class Ledger {
         private long count;
         private long sum;
         private long last;
-    }
-
-    /** Runs without TLS or a user. */
-    public static WatchResult run(WatchPlan plan, String target, WatchedServers servers, Putter puts)
-            throws InterruptedException {
-        return run(plan, target, Access.PLAINTEXT, servers, puts);
     }
 }

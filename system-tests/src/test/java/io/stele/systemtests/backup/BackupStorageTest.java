@@ -5,16 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.backup.s3.FakeS3;
 import io.stele.client.Bytes;
 import io.stele.client.SteleClient;
+import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.Program;
-import io.stele.perf.process.ServerProcess;
-import io.stele.server.Server;
 import io.stele.server.cli.Main;
-import io.stele.server.config.ServerOptions;
+import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -36,11 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** A member and the commands with S3, encryption and compression. */
 @Tag("slow")
 final class BackupStorageTest {
+    private static final String INTERVAL = "--backup-interval=50ms";
     private static final String KEY = "hidden-name/";
     private static final String VALUE = "hidden-value ";
 
@@ -78,8 +77,8 @@ final class BackupStorageTest {
         assertTrue(backup(1, "extract", root + "/snapshot").contains("exists"));
         stele(0, "snapshot", "restore", root + "/snapshot", "--data-dir=" + root + "/from-snapshot");
         backup(0, "restore", "--data-dir=" + root + "/restored");
-        try (Server server = launch("restored", List.of());
-                SteleClient client = connect(server)) {
+        try (EmbeddedStele server = launch("restored", List.of());
+                SteleClient client = server.connect()) {
             assertEquals(
                     value(4),
                     client.blocking().get(Bytes.of(KEY + 4)).pairs().get(0).value());
@@ -214,8 +213,8 @@ final class BackupStorageTest {
     void shouldServeAndStopWhileTheStoreHangs(String operation) throws Exception {
         use(true, false);
         s3.inject(operation, FakeS3.Fault.HANG, FakeS3.Fault.HANG, FakeS3.Fault.HANG, FakeS3.Fault.HANG);
-        try (Server server = launch("m", flags);
-                SteleClient client = connect(server)) {
+        try (EmbeddedStele server = launch("m", flags);
+                SteleClient client = server.connect()) {
             await(() -> s3.count(operation) > 0);
             for (int i = 0; i < 200; i++) {
                 client.blocking().put(Bytes.of(KEY + i), value(i));
@@ -230,10 +229,12 @@ final class BackupStorageTest {
         Path classes = root.resolve("classes.log");
         Map<String, String> environment = new HashMap<>(Program.stele().environment());
         environment.put("JDK_JAVA_OPTIONS", "-Xlog:class+load:file=" + classes);
-        try (ServerProcess server = ServerProcess.start(
-                new Program(Program.stele().command(), environment), memberFlags("m", flags), root.resolve("log"))) {
-            await(() -> Files.readString(root.resolve("log")).contains("wrote a snapshot"));
-            server.stop();
+        flags.addAll(List.of(INTERVAL, "--wal-segment-bytes=4194304"));
+        try (ProcessCluster node =
+                new ProcessCluster(new Program(Program.stele().command(), environment), root, 1, flags)) {
+            node.startAll();
+            await(() -> Files.readString(node.log(0)).contains("wrote a snapshot"));
+            node.stop();
         }
         List<String> loaded = Files.readAllLines(classes);
         assertTrue(loaded.stream().anyMatch(line -> line.contains("io.stele.backup.DirectoryStore")));
@@ -264,9 +265,9 @@ final class BackupStorageTest {
 
     /** Runs a member until its writes are restorable. */
     private void backUp(String name, String... more) throws Exception {
-        try (Server server = launch(
+        try (EmbeddedStele server = launch(
                         name, Stream.concat(flags.stream(), Stream.of(more)).toList());
-                SteleClient client = connect(server)) {
+                SteleClient client = server.connect()) {
             for (int i = 0; i < 5; i++) {
                 client.blocking().put(Bytes.of(KEY + i), value(i));
             }
@@ -343,24 +344,10 @@ final class BackupStorageTest {
         }
     }
 
-    private List<String> memberFlags(String name, List<String> more) {
-        List<String> all = new ArrayList<>(List.of(
-                "--data-dir=" + root.resolve(name),
-                "--listen-client-urls=http://127.0.0.1:0",
-                "--wal-segment-bytes=4194304",
-                "--backup-interval=50ms"));
-        all.addAll(more);
-        return all;
-    }
-
-    private Server launch(String name, List<String> more) {
-        ServerOptions options = CommandLine.populateCommand(
-                new ServerOptions(), memberFlags(name, more).toArray(String[]::new));
-        return Server.launch(options.toConfig(), (code, cause) -> fail(cause));
-    }
-
-    private static SteleClient connect(Server server) {
-        return SteleClient.connect(server.clientUrls().get(0).toString());
+    private EmbeddedStele launch(String name, List<String> more) {
+        return SmallNode.start(
+                root.resolve(name),
+                Stream.concat(Stream.of(INTERVAL), more.stream()).toList());
     }
 
     /** The test's timeout ends a wait that never succeeds. */

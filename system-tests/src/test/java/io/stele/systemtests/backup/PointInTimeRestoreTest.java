@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
 import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
 import io.stele.machine.StateBootstrap;
@@ -65,9 +64,7 @@ final class PointInTimeRestoreTest {
                 "--backup-retention-count=0",
                 "--wal-segment-bytes=" + 4 * 1024 * 1024);
         try (ProcessCluster cluster = ProcessCluster.start(root.resolve("cluster"), 3, flags);
-                SteleClient client = SteleClient.connect(new ClientContext()
-                        .endpoints(String.join(",", cluster.endpoints()))
-                        .requestTimeout(Duration.ofMinutes(1)))) {
+                SteleClient client = cluster.connect(Duration.ofMinutes(1))) {
             for (int i = 0; i < 8; i++) { // so that a snapshot takes long enough to be interrupted
                 client.blocking().put(Bytes.of("padding/" + i), Bytes.of(new byte[256 * 1024]));
             }

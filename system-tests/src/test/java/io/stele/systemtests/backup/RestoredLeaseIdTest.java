@@ -2,12 +2,11 @@ package io.stele.systemtests.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.client.SteleClient;
-import io.stele.server.Server;
 import io.stele.server.cli.Main;
-import io.stele.server.config.ServerOptions;
+import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** A client that outlives a restore must not find its lease ID given to another client. */
 class RestoredLeaseIdTest {
@@ -28,8 +26,8 @@ class RestoredLeaseIdTest {
     void shouldIssueNewIdsAfterEachRestoreOfOneSnapshot() throws Exception {
         Path snapshot = directory.resolve("snapshot");
         Set<Long> issued = new HashSet<>();
-        try (Server server = launch(directory.resolve("original"));
-                SteleClient client = connect(server)) {
+        try (EmbeddedStele server = SmallNode.start(directory.resolve("original"));
+                SteleClient client = server.connect()) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             client.maintenance()
                     .snapshot((buffer, offset, length, remaining) -> {
@@ -44,8 +42,8 @@ class RestoredLeaseIdTest {
         for (String name : new String[] {"first", "second"}) {
             Path data = directory.resolve(name);
             assertEquals(0, Main.run(new String[] {"snapshot", "restore", snapshot.toString(), "--data-dir=" + data}));
-            try (Server server = launch(data);
-                    SteleClient client = connect(server)) {
+            try (EmbeddedStele server = SmallNode.start(data);
+                    SteleClient client = server.connect()) {
                 grantNewIds(client, issued);
             }
         }
@@ -56,18 +54,5 @@ class RestoredLeaseIdTest {
             long id = client.lease().grant(600).join().leaseId();
             assertTrue(id > 0 && issued.add(id), "lease ID " + id + " is not new");
         }
-    }
-
-    private static Server launch(Path data) {
-        ServerOptions options = CommandLine.populateCommand(
-                new ServerOptions(),
-                "--data-dir=" + data,
-                "--listen-client-urls=http://127.0.0.1:0",
-                "--wal-segment-bytes=4194304");
-        return Server.launch(options.toConfig(), (code, cause) -> fail(cause));
-    }
-
-    private static SteleClient connect(Server server) {
-        return SteleClient.connect(server.clientUrls().get(0).toString());
     }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stele.perf.fencing.FencingPlan;
 import io.stele.perf.fencing.FencingResult;
 import io.stele.perf.fencing.FencingRun;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 class FencingRunTest {
     @Test
     void shouldRefuseLateWritesOnlyWhereTokensAreChecked(@TempDir Path directory) throws Exception {
-        try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
-            String endpoint = server.clientUrls().get(0).toString().replace("http://", "");
+        try (EmbeddedStele server = SmallNode.start(directory)) {
+            String endpoint = SmallNode.address(server);
             List<Integer> done = new ArrayList<>();
             FencingResult result = FencingRun.run(new FencingPlan(5, 3, 1, 1), List.of(endpoint), done::add);
             assertEquals(List.of(), result.violations());

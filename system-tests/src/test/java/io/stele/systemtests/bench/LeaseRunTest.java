@@ -7,8 +7,8 @@ import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
 import io.stele.perf.load.Access;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -22,8 +22,8 @@ class LeaseRunTest {
 
     @Test
     void shouldExpireLeasesOnTime(@TempDir Path directory) throws InterruptedException {
-        try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
-            String endpoint = server.clientUrls().get(0).toString().replace("http://", "");
+        try (EmbeddedStele server = SmallNode.start(directory)) {
+            String endpoint = SmallNode.address(server);
             LeaseResult result = LeaseRun.run(
                     new LeasePlan(200, 2, 2, 64, 1, 0, 0, ANY_MS),
                     "stele",

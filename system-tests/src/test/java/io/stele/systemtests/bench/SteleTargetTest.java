@@ -2,12 +2,13 @@ package io.stele.systemtests.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.perf.load.Access;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.Session;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +32,6 @@ class SteleTargetTest {
         private final Session session;
         private final byte[] key;
         private int left;
-        private Object attachment;
 
         Chain(Session session, int number, int length) {
             this.session = session;
@@ -57,32 +57,20 @@ class SteleTargetTest {
             open.countDown();
             next();
         }
-
-        @Override
-        public Object attachment() {
-            return attachment;
-        }
-
-        @Override
-        public void attach(Object value) {
-            attachment = value;
-        }
     }
 
     @Test
     @Tag("slow")
     void shouldBeSlowAndNotRefusedWhenTheLoadIsMoreThanAConnectionTakes(@TempDir Path directory)
             throws InterruptedException {
-        try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
-            String endpoint = server.clientUrls().get(0).toString().replace("http://", "");
-            try (Target target = Targets.open("stele", List.of(endpoint), 1, 1);
-                    Session session = target.connect()) {
-                for (int i = 0; i < COUNT / 3; i++) {
-                    new Chain(session, i, 3).next();
-                }
-                open.await();
-                assertEquals(List.of(), List.copyOf(failures));
+        try (EmbeddedStele server = SmallNode.start(directory);
+                Target target = Targets.open("stele", List.of(SmallNode.address(server)), Access.PLAINTEXT, 1, 1);
+                Session session = target.connect()) {
+            for (int i = 0; i < COUNT / 3; i++) {
+                new Chain(session, i, 3).next();
             }
+            open.await();
+            assertEquals(List.of(), List.copyOf(failures));
         }
     }
 }

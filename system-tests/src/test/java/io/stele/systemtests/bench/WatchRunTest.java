@@ -11,8 +11,8 @@ import io.stele.perf.watch.WatchPlan;
 import io.stele.perf.watch.WatchResult;
 import io.stele.perf.watch.WatchRun;
 import io.stele.perf.watch.WatchedServers;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -23,10 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchRunTest {
     @Test
     void shouldVerifyTheEventsOfARealServer(@TempDir Path directory) throws InterruptedException {
-        try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
-            List<String> endpoints =
-                    List.of(server.clientUrls().get(0).toString().replace("http://", ""));
-            try (Target target = Targets.open("stele", endpoints, 1, 1);
+        try (EmbeddedStele server = SmallNode.start(directory)) {
+            List<String> endpoints = List.of(SmallNode.address(server));
+            try (Target target = Targets.open("stele", endpoints, Access.PLAINTEXT, 1, 1);
                     Session session = target.connect()) {
                 WatchPlan plan = new WatchPlan(20, 10, 3, 100, 1, 5, 64, 300, 0, 0, 0, 0);
                 WatchResult result = WatchRun.run(

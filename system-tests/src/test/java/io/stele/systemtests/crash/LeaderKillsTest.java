@@ -7,6 +7,7 @@ import io.stele.perf.crash.LeaderKills;
 import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
+import io.stele.perf.load.Access;
 import io.stele.perf.watch.WatchPlan;
 import io.stele.perf.watch.WatchResult;
 import io.stele.perf.watch.WatchRun;
@@ -27,7 +28,7 @@ class LeaderKillsTest {
         try (LeaderKills cluster = new LeaderKills(3, FLAGS)) {
             assertTrue(cluster.memoryBytes() > 0);
             WatchPlan plan = new WatchPlan(20, 20, 4, 200, 5, 20, 64, 0, 1, 2, 3, 2);
-            WatchResult watched = WatchRun.run(plan, "stele", cluster, cluster::put);
+            WatchResult watched = WatchRun.run(plan, "stele", Access.PLAINTEXT, cluster, cluster::put);
             assertEquals(List.of(), watched.violations());
             assertEquals(0, watched.failedPuts());
             assertTrue(watched.kills() > 0);
@@ -36,7 +37,8 @@ class LeaderKillsTest {
             assertEquals(watched.puts() - 1, counted, "each put is counted, but for the first probe");
 
             LeasePlan leases = new LeasePlan(100, 10, 1, 32, 0, 1, 1, 60_000);
-            LeaseResult kept = LeaseRun.run(leases, "stele", cluster.endpoints(), cluster::killLeader);
+            LeaseResult kept =
+                    LeaseRun.run(leases, "stele", Access.PLAINTEXT, cluster.endpoints(), cluster::killLeader);
             assertEquals(List.of(), kept.violations());
             assertEquals(0, kept.unrenewed());
             cluster.onPassed();

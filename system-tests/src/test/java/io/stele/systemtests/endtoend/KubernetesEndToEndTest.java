@@ -1,10 +1,8 @@
 package io.stele.systemtests.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
@@ -12,13 +10,11 @@ import io.stele.perf.kubernetes.KubernetesRun.Phase;
 import io.stele.perf.kubernetes.ObjectPlan;
 import io.stele.perf.load.Access;
 import io.stele.perf.platform.ServerMemory;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
-import java.net.URI;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,23 +26,18 @@ import org.junit.jupiter.api.io.TempDir;
 final class KubernetesEndToEndTest {
     private static final ObjectPlan PLAN = new ObjectPlan("/registry/", 500, 3_000, 2, 16, 50, 1);
 
-    @TempDir
-    private Path directory;
-
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
-    private Server server;
+    private EmbeddedStele server;
     private String endpoint;
 
     @BeforeEach
-    void start() {
-        server = Server.launch(SmallNode.config(directory), (agent, cause) -> failure.compareAndSet(null, cause));
-        endpoint = URI.create(server.clientUrls().get(0).toString()).getAuthority();
+    void start(@TempDir Path directory) {
+        server = SmallNode.start(directory);
+        endpoint = SmallNode.address(server);
     }
 
     @AfterEach
     void stop() {
         server.close();
-        assertNull(failure.get());
     }
 
     @Test
@@ -71,8 +62,7 @@ final class KubernetesEndToEndTest {
     void shouldDetectAForeignWrite() throws Exception {
         try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
                 KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory);
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.clientUrls().get(0).toString()))) {
+                SteleClient client = server.connect()) {
             run.run(Phase.CREATE);
             client.kv().put("/registry/pods/default/object-00000003", "3").get(30, TimeUnit.SECONDS);
             run.run(Phase.LIST);

@@ -1,7 +1,6 @@
 package io.stele.systemtests.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.lists.ListsPlan;
@@ -9,14 +8,13 @@ import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
 import io.stele.perf.load.Access;
 import io.stele.perf.platform.ServerMemory;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
-import java.net.URI;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Concurrent large lists against a real server. */
 @Tag("slow")
@@ -27,22 +25,12 @@ final class ListsEndToEndTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void shouldServeConcurrentLists() throws Exception {
-        run(false);
-    }
-
-    @Test
-    void shouldServeConcurrentStreamedLists() throws Exception {
-        run(true);
-    }
-
-    private void run(boolean stream) throws Exception {
-        AtomicReference<Throwable> failure = new AtomicReference<>();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldServeConcurrentLists(boolean stream) throws Exception {
         ListsPlan plan = new ListsPlan("lists/", KEYS, VALUE_LENGTH, 8, stream, 100, 100);
-        try (Server server =
-                Server.launch(SmallNode.config(directory), (agent, cause) -> failure.compareAndSet(null, cause))) {
-            String endpoint = URI.create(server.clientUrls().get(0).toString()).getAuthority();
+        try (EmbeddedStele server = SmallNode.start(directory)) {
+            String endpoint = SmallNode.address(server);
             try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint)) {
                 ListsResult result = ListsRun.run(plan, endpoint, Access.PLAINTEXT, memory);
                 assertEquals("", result.firstWrong());
@@ -52,6 +40,5 @@ final class ListsEndToEndTest {
                 assertTrue(result.residentMax() >= result.residentBefore());
             }
         }
-        assertNull(failure.get());
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
 import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
 import io.stele.client.GetOptions;
@@ -17,11 +16,11 @@ import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.Timings;
-import io.stele.server.Server;
 import io.stele.server.check.DirectoryCheck;
 import io.stele.server.config.ServerConfig;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import io.stele.transport.codec.CompareResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,23 +39,19 @@ final class NodeEndToEndTest {
     @TempDir
     private Path directory;
 
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
-    private Server server;
+    private EmbeddedStele server;
     private SteleClient client;
 
     @BeforeEach
     void start() {
-        ServerConfig config = SmallNode.config(directory);
-        server = Server.launch(config, (agent, cause) -> failure.compareAndSet(null, cause));
-        client = SteleClient.connect(
-                new ClientContext().endpoints(server.clientUrls().get(0).toString()));
+        server = SmallNode.start(directory);
+        client = server.connect();
     }
 
     @AfterEach
     void stop() {
         client.close();
         server.close();
-        assertEquals(null, failure.get());
         try (DiskFileStore files = DiskFileStore.openExisting(directory)) {
             assertEquals(List.of(), new DirectoryCheck(files, line -> {}).run());
         }

@@ -10,8 +10,8 @@ import io.stele.client.AuthClient;
 import io.stele.client.AuthResult;
 import io.stele.client.Permission;
 import io.stele.client.SteleClient;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 class UsersAndRolesTest {
     @Test
     void shouldChangeAndListUsersAndRoles(@TempDir Path directory) {
-        try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {
-                    throw new IllegalStateException(agent + " failed", cause);
-                });
-                SteleClient client = SteleClient.connect(
-                        "127.0.0.1:" + server.clientUrls().get(0).port())) {
+        try (EmbeddedStele server = SmallNode.start(directory);
+                SteleClient client = server.connect()) {
             AuthClient auth = client.auth();
             auth.addUser("u", "secret").join();
             auth.addUserWithoutPassword("certified").join();

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
 import io.stele.client.Op;
 import io.stele.client.SteleClient;
 import io.stele.client.Watch;
@@ -18,9 +17,8 @@ import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.client.WatchProgress;
-import io.stele.server.Server;
-import io.stele.server.config.ListenUrl;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,26 +63,15 @@ final class WatchEndToEndTest {
     @TempDir
     private Path directory;
 
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
-    private Server server;
+    private EmbeddedStele server;
     private SteleClient client;
     private SteleClient writer;
 
     @BeforeEach
     void start() {
-        launch(0);
-        client = SteleClient.connect(address());
-        writer = SteleClient.connect(address());
-    }
-
-    private void launch(int port) {
-        server = Server.launch(
-                SmallNode.config(directory, new ListenUrl("127.0.0.1", port)),
-                (agent, cause) -> failure.compareAndSet(null, cause));
-    }
-
-    private ClientContext address() {
-        return new ClientContext().endpoints(server.clientUrls().get(0).toString());
+        server = SmallNode.start(directory);
+        client = server.connect();
+        writer = server.connect();
     }
 
     @AfterEach
@@ -92,7 +79,6 @@ final class WatchEndToEndTest {
         client.close();
         writer.close();
         server.close();
-        assertNull(failure.get());
     }
 
     private static <T> T await(CompletableFuture<T> future) throws Exception {
@@ -131,15 +117,14 @@ final class WatchEndToEndTest {
         Listener listener = new Listener();
         Watch watch = client.watch().watch(Bytes.of("k"), WatchOptions.DEFAULT.withPrefix(), listener);
         await(watch.created());
-        int port = Integer.parseInt(server.clientUrls().get(0).toString().replaceAll(".*:", ""));
         int written = 0;
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 50; i++) {
                 put("k" + i, "round" + round);
                 written++;
             }
-            server.close();
-            launch(port);
+            server.stop(0);
+            server.restartStopped();
         }
         for (int i = 0; i < written; i++) {
             assertEquals(2 + i, listener.next().pair().modRevision());
@@ -161,9 +146,8 @@ final class WatchEndToEndTest {
             Thread.onSpinWait();
         }
         await(writer.kv().compact(6, false));
-        int port = Integer.parseInt(server.clientUrls().get(0).toString().replaceAll(".*:", ""));
-        server.close();
-        launch(port);
+        server.stop(0);
+        server.restartStopped();
         put("quiet", "heard");
         assertEquals("heard", listener.next().pair().value().utf8());
         assertFalse(listener.end.isDone());

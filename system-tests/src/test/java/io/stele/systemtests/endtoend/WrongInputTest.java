@@ -15,8 +15,8 @@ import io.stele.client.WatchEnd;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
-import io.stele.server.Server;
 import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import io.stele.transport.codec.ErrorCode;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -36,13 +36,13 @@ final class WrongInputTest {
     private static final long NEVER_GRANTED = 404;
     private static final Bytes KEY = Bytes.of("key");
 
-    private Server server;
+    private EmbeddedStele server;
     private SteleClient client;
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        server = Server.launch(SmallNode.config(directory), (agent, cause) -> {});
-        client = SteleClient.connect(server.clientUrls().get(0).toString().replace("http://", ""));
+        server = SmallNode.start(directory);
+        client = server.connect();
     }
 
     @AfterAll

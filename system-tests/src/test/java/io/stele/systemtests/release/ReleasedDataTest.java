@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.client.Bytes;
@@ -20,13 +19,12 @@ import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.server.Server;
 import io.stele.server.cli.Main;
-import io.stele.server.config.ServerConfig;
-import io.stele.server.config.ServerOptions;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;
+import io.stele.systemtests.SmallNode;
+import io.stele.testkit.EmbeddedStele;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.snapshot.SnapshotDescriptor;
 import io.stele.transport.snapshot.SnapshotException;
@@ -48,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import picocli.CommandLine;
 
 /** Opens the files that each release wrote in {@code system-tests/record-fixtures}. */
 class ReleasedDataTest {
@@ -153,19 +150,11 @@ class ReleasedDataTest {
 
     /** The second start reads what this build wrote over the released files, at its own feature level. */
     private void assertServesEverything(Release release, Path data) throws Exception {
-        ServerConfig config = CommandLine.populateCommand(
-                        new ServerOptions(),
-                        "--name=test",
-                        "--data-dir=" + data,
-                        "--enable-v2=true",
-                        "--listen-client-urls=http://127.0.0.1:0",
-                        "--wal-segment-bytes=4194304")
-                .toConfig();
         long hash = Long.parseLong(Files.readString(directory.resolve("hashkv")).trim());
         for (int start = 0; start < 2; start++) {
             assertEquals(0, stele("check", data.toString()));
-            try (Server server = Server.launch(config, (code, cause) -> fail(cause));
-                    SteleClient client = SteleClient.connect(endpoint(server))) {
+            try (EmbeddedStele server = SmallNode.start(data, List.of("--name=test", "--enable-v2=true"));
+                    SteleClient client = server.connect()) {
                 if (start == 0 && release.featureLevel() >= FeatureLevel.AUTH) {
                     assertEnforcesAuthThenDisable(server, client);
                 }
@@ -194,31 +183,30 @@ class ReleasedDataTest {
     }
 
     /** The member converts nothing on a nearly full disk. */
-    private void awaitConversion(Server server) throws IOException, InterruptedException {
+    private void awaitConversion(EmbeddedStele server) throws IOException, InterruptedException {
         boolean hasRoom = Files.getFileStore(directory).getUsableSpace() > 1L << 30;
         while (true) {
-            try (InputStream page =
-                    URI.create(endpoint(server) + "/metrics").toURL().openStream()) {
-                String metrics = new String(page.readAllBytes(), StandardCharsets.UTF_8);
-                if (metrics.contains("\nstele_cluster_feature_level " + FeatureLevel.CURRENT + "\n")
-                        && (!hasRoom || metrics.contains("\nstele_store_converting 0\n"))) {
-                    return;
-                }
+            String metrics = fetch(server, "/metrics");
+            if (metrics.contains("\nstele_cluster_feature_level " + FeatureLevel.CURRENT + "\n")
+                    && (!hasRoom || metrics.contains("\nstele_store_converting 0\n"))) {
+                return;
             }
             Thread.sleep(20);
         }
     }
 
-    private static String endpoint(Server server) {
-        return server.clientUrls().get(0).toString();
+    private static String fetch(EmbeddedStele server, String path) throws IOException {
+        try (InputStream page = URI.create(server.endpoints() + path).toURL().openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
-    private static SteleClient connectAs(Server server, String user) {
+    private static SteleClient connectAs(EmbeddedStele server, String user) {
         return SteleClient.connect(
-                new ClientContext().endpoints(endpoint(server)).credentials(user, "password"));
+                new ClientContext().endpoints(server.endpoints()).credentials(user, "password"));
     }
 
-    private static void assertEnforcesAuthThenDisable(Server server, SteleClient anonymous) {
+    private static void assertEnforcesAuthThenDisable(EmbeddedStele server, SteleClient anonymous) {
         assertRefused(ErrorCode.INVALID_ARGUMENT, anonymous.kv().get("pages/history"));
         for (String name : HALVES) {
             try (SteleClient user = connectAs(server, name)) {
@@ -297,7 +285,8 @@ class ReleasedDataTest {
                 .toList();
     }
 
-    private static void assertHolds(Server server, SteleClient client, String name, long leaseId) throws IOException {
+    private static void assertHolds(EmbeddedStele server, SteleClient client, String name, long leaseId)
+            throws IOException {
         long first = client.kv().get(name + "/history").join().first().createRevision();
         assertEquals("first", value(client, name + "/history", first));
         assertEquals("second", value(client, name + "/history", 0));
@@ -314,12 +303,8 @@ class ReleasedDataTest {
                 Bytes.of(name + "/history"),
                 Bytes.of(client.auth().role(name).join().permissions().get(0).key()));
 
-        try (InputStream v2 = URI.create(server.clientUrls().get(0) + "/v2/keys/" + name + "/key")
-                .toURL()
-                .openStream()) {
-            String json = new String(v2.readAllBytes(), StandardCharsets.UTF_8);
-            assertTrue(json.contains("\"value\":\"v2-" + name + "\""), json);
-        }
+        String json = fetch(server, "/v2/keys/" + name + "/key");
+        assertTrue(json.contains("\"value\":\"v2-" + name + "\""), json);
     }
 
     private static String value(SteleClient client, String key, long revision) {
