@@ -145,7 +145,9 @@ class Pod:
         steps.append(["mount", "-o", "remount,bind,ro", str(IMAGE)])
         variables = self.variables()
         command = [expand(word, variables) for word in self.container["command"] + self.container.get("args", [])]
-        steps.append(["exec", "chroot", "--userspec=%d:%d" % self.user, str(IMAGE), "env", "-i"]
+        # Changing the user clears the signal that ends the pod with this program, so setpriv sets it again.
+        steps.append(["exec", "chroot", "--userspec=%d:%d" % self.user, str(IMAGE)]
+                     + ["/usr/bin/setpriv", "--pdeathsig=KILL", "env", "-i"]
                      + [f"{name}={value}" for name, value in variables.items()] + command)
         with open(WORK / f"{self.name}.log", "a") as log:
             return subprocess.Popen(
