@@ -9,15 +9,11 @@ names = sorted(line.split(':')[0].title() for line in head.split('\n')[1:] if re
 seen = {}
 
 
-def masked(value, key=None, is_aged=False):
-    """A TTL that an earlier request set has run down since, and is rounded up to tens. A new one stays exact."""
+def masked(value, key=None):
     if isinstance(value, dict):
-        is_aged = is_aged or key == 'prevNode' or value.get('action') == 'get'
-        return {k: masked(v, k, is_aged) for k, v in value.items()}
-    if key == 'ttl' and is_aged:
-        return -(-value // 10) * 10
+        return {k: masked(v, k) for k, v in value.items()}
     if isinstance(value, list):
-        return [masked(v, None, is_aged) for v in sorted(value, key=lambda node: node.get('key', ''))]
+        return [masked(v) for v in sorted(value, key=lambda node: node.get('key', ''))]
     if key in ('modifiedIndex', 'createdIndex', 'index') and value:
         return seen.setdefault(value, 'N%d' % len(seen))
     if key == 'expiration':
