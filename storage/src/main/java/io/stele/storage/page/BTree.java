@@ -26,6 +26,7 @@ public final class BTree {
     private final TreePath path;
     private final SearchKey searchKey = new SearchKey();
     private final TreeWriter writer;
+    private final LeafAppender appender;
     private final TreeShrinker shrinker;
     private final Cursor cursor;
     private final int usableBytes;
@@ -52,6 +53,7 @@ public final class BTree {
         this.root = root;
         this.path = new TreePath(pages, root);
         this.writer = new TreeWriter(store, root, path, pageBytes);
+        this.appender = new LeafAppender(store, root, path);
         this.shrinker = new TreeShrinker(store, root, path, writer);
         this.cursor = new Cursor(pages, root, null);
         this.usableBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
@@ -439,6 +441,16 @@ public final class BTree {
     }
 
     private boolean putEntry(DirectBuffer value, int valueOffset, int valueLength, int flags) {
+        if (appender.tryAppend(searchKey, value, valueOffset, valueLength, flags)) {
+            sought = false;
+            return true;
+        }
+        boolean isNew = descendAndPut(value, valueOffset, valueLength, flags);
+        appender.open();
+        return isNew;
+    }
+
+    private boolean descendAndPut(DirectBuffer value, int valueOffset, int valueLength, int flags) {
         writer.createRoot();
         boolean found = sought ? soughtFound : path.descendForPut(searchKey);
         sought = false;

@@ -63,6 +63,7 @@ public final class PageStore implements AutoCloseable {
     private boolean mutatedInEpoch;
     private boolean mutatedSinceBegin;
     private boolean hasExtents;
+    private boolean isBulkLoad;
     private long[] pins = new long[16];
     private int pinCount;
     private long[] frozen = new long[18];
@@ -263,9 +264,14 @@ public final class PageStore implements AutoCloseable {
         valueWriter.useWriterThread(wake);
     }
 
-    /** For a store that is being filled, and beside which no WAL is synced: checkpoints sync whole regions. */
+    /** For a store that is filled in key order, and beside which no WAL is synced: checkpoints sync whole regions. */
     public void expectBulkLoad() {
+        isBulkLoad = true;
         dirty.useWholeRegions();
+    }
+
+    boolean isBulkLoad() {
+        return isBulkLoad;
     }
 
     /** Writer thread: writes the queued values; whether there were any. {@link #checkWrites} reports a failure. */

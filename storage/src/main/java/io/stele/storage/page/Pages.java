@@ -64,6 +64,7 @@ final class Pages {
     private final PageChecksum unwrittenChecksum = new PageChecksum();
     private int blockCount;
     private boolean isInBatch;
+    private long rewriteRound;
 
     Pages(PageFile file, PageCachePolicy cache, VerifiedBlocks verified, ChecksumTable table, BlockMap map) {
         int regionBytes = file.meta().regionBytes;
@@ -256,7 +257,13 @@ final class Pages {
         updateRewritten();
     }
 
+    /** Changes whenever pages stop being rewritten. */
+    long rewriteRound() {
+        return rewriteRound;
+    }
+
     private void updateRewritten() {
+        rewriteRound++;
         while (!rewriting.isEmpty()) {
             guard.wrap(rewriting.popInt()).updateAll();
         }

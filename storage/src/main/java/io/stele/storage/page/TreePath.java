@@ -131,20 +131,33 @@ final class TreePath {
 
     /** Begins and descends. A run of ascending keys, such as revisions, needs no search and no check of neighbours. */
     boolean descendForPut(SearchKey key) {
-        if (isAppending && key.compareTo(appendedKey.bytes(), 0, appendedKey.length(), 0) > 0) {
+        if (tryFollow(key)) {
             visit(leaf());
             indexes[leaf()] = count(leaf());
-        } else {
-            begin();
-            boolean found = descend(key);
-            if (blocks[leaf()] != root.lastLeaf || indexes[leaf()] < count(leaf())) {
-                return found;
-            }
+            return false;
+        }
+        begin();
+        boolean found = descend(key);
+        if (blocks[leaf()] == root.lastLeaf && indexes[leaf()] == count(leaf())) {
             isAppending = true;
             appendedKey = appendedKey == null ? new SearchKey() : appendedKey;
+            appendedKey.set(key.bytes(), 0, key.length());
         }
-        appendedKey.set(key.bytes(), 0, key.length());
-        return false;
+        return found;
+    }
+
+    /** Whether the path leads to the last leaf, and the last put went to its end. */
+    boolean isAppending() {
+        return isAppending;
+    }
+
+    /** Whether the key belongs at the end of the path's leaf; if so, the caller is expected to put it there. */
+    boolean tryFollow(SearchKey key) {
+        boolean follows = isAppending && key.compareTo(appendedKey.bytes(), 0, appendedKey.length(), 0) > 0;
+        if (follows) {
+            appendedKey.set(key.bytes(), 0, key.length());
+        }
+        return follows;
     }
 
     /** A page of the tree was added or freed, so another leaf may be the last one. */

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of neighbouring keys that share their verification. */
 final class BatchTest {
@@ -41,6 +43,39 @@ final class BatchTest {
                 assertIntact();
             }
         }
+    }
+
+    /** Mostly ascending keys, between which everything happens that moves the path, freezes or verifies a page. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldBulkLoadTheSameTreeAsSingleChanges(int seed) {
+        Random random = new Random(seed);
+        store.expectBulkLoad();
+        for (int last = 0; last < KEYS; last++) {
+            store.beginBatch();
+            int length = random.nextInt(200) == 0 ? random.nextInt(9000) : random.nextInt(150);
+            model.put(tree, key(last), new byte[length], random.nextBoolean());
+            byte[] other = key(random.nextBoolean() ? last : random.nextInt(last + 1));
+            switch (random.nextInt(400)) {
+                case 0 -> model.put(tree, other, new byte[random.nextInt(150)], random.nextBoolean());
+                case 1 -> model.remove(tree, other);
+                case 2 -> model.get(tree, other);
+                case 3 -> model.count(tree, other, null);
+                case 4 -> store.endBatch();
+                case 5 -> store.checkpoint();
+                case 6 -> store.pin().close();
+                case 7 -> store.reclaim(8);
+                default -> assertEquals(model.entries().size(), tree.entryCount());
+            }
+        }
+        model.count(tree, key(KEYS / 2), null);
+        assertIntact();
+    }
+
+    @Test
+    void shouldDetectAByteThatChangesAfterABulkLoad() {
+        store.expectBulkLoad();
+        shouldDetectAByteThatChangesAfterTheBatch();
     }
 
     @Test
