@@ -44,6 +44,9 @@ final class PeerTraffic implements PeerHandler {
     /** Frames polled in one cycle; bounds how long the other phases wait. */
     private static final int FRAMES_PER_CYCLE = 64;
 
+    /** While a snapshot arrives: several chunks, which then share a duty cycle and an acknowledgement. */
+    private static final int SNAPSHOT_FRAMES_PER_CYCLE = 384;
+
     private static final int MALFORMED_PER_WARNING = 1000;
     private static final long UNKNOWN_PEER_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -103,7 +106,8 @@ final class PeerTraffic implements PeerHandler {
     /** Polls frames, then continues queued appends and snapshot transfers. Appends wait for a WAL segment. */
     int doWork(long nowNs) {
         boolean defersAppends = !raft.isLeader() && log.awaitsSegment();
-        int workCount = defersAppends ? peers.pollUrgent(this, FRAMES_PER_CYCLE) : peers.poll(this, FRAMES_PER_CYCLE);
+        int limit = receiver.isReceiving() ? SNAPSHOT_FRAMES_PER_CYCLE : FRAMES_PER_CYCLE;
+        int workCount = defersAppends ? peers.pollUrgent(this, limit) : peers.poll(this, limit);
         return workCount + sender.doWork() + snapshots.doWork(nowNs) + receiver.doWork(nowNs);
     }
 

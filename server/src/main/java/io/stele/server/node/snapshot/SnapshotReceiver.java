@@ -215,12 +215,8 @@ public final class SnapshotReceiver {
 
     private void put(DirectBuffer source, int offset, int length) {
         if (chunk.last() == 0) {
-            incoming.beginBatch();
-            try {
-                SnapshotEntries.load(source, offset, length, incoming, received);
-            } finally {
-                incoming.endBatch();
-            }
+            incoming.beginBatch(); // until the next checkpoint, so that each page gets its checksums once
+            SnapshotEntries.load(source, offset, length, incoming, received);
             unsavedBytes += length;
             progress.add(length);
             if (unsavedBytes >= SAVED_AT_ONCE_BYTES && saving == null) {
@@ -253,6 +249,11 @@ public final class SnapshotReceiver {
         unsavedBytes = 0;
         checkpointAgent.submitIncoming(saving);
         checkpointAgent.wake();
+    }
+
+    /** Whether chunks are expected. */
+    public boolean isReceiving() {
+        return phase == Phase.RECEIVING;
     }
 
     public int doWork(long nowNs) {
