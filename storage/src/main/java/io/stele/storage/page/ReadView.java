@@ -43,13 +43,18 @@ public final class ReadView implements AutoCloseable {
      * @param scan the scan's cursor in that tree; null if the scan is about to begin the tree
      */
     public boolean isReadyToScan(int treeId, Cursor scan, int bytes) {
+        return isReadyToScan(treeId, scan, bytes, Integer.MAX_VALUE);
+    }
+
+    /** Likewise, for a scan that stops after {@code entries} if it gets there first. */
+    public boolean isReadyToScan(int treeId, Cursor scan, int bytes, int entries) {
         if (!pages.cache().isCold()) {
             return true;
         }
         if (scanProbe == null) {
             scanProbe = new ScanProbe(pages, trees);
         }
-        return scanProbe.isReady(treeId, scan, bytes);
+        return scanProbe.isReady(treeId, scan, bytes, entries);
     }
 
     /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. */

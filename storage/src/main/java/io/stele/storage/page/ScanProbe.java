@@ -20,11 +20,11 @@ final class ScanProbe {
         probe = new CacheProbe(pages);
     }
 
-    boolean isReady(int treeId, Cursor scan, int bytes) {
-        return probe.run(fetch, () -> walk(treeId, scan, bytes));
+    boolean isReady(int treeId, Cursor scan, int bytes, int entries) {
+        return probe.run(fetch, () -> walk(treeId, scan, bytes, entries));
     }
 
-    private void walk(int firstTreeId, Cursor scan, int bytes) {
+    private void walk(int firstTreeId, Cursor scan, int bytes, int entries) {
         long seenBytes = 0;
         int seenCount = 0;
         for (int treeId = firstTreeId; treeId < trees.length; treeId++) {
@@ -37,7 +37,7 @@ final class ScanProbe {
             for (; on; on = ahead.next()) {
                 boolean goesOn = probe.hasMissed()
                         ? seenBytes < LEAD_BYTES && seenCount < LEAD_ENTRIES && !probe.isFull()
-                        : seenBytes < bytes;
+                        : seenBytes < bytes && seenCount < entries;
                 if (!goesOn) {
                     return;
                 }

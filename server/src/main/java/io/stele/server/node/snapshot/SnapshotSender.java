@@ -188,7 +188,13 @@ final class SnapshotSender {
 
     /** Whether the next chunk can be made without waiting for the disk. */
     private boolean isCached() {
-        return view.isReadyToScan(onEntry ? treeId : treeId + 1, onEntry ? cursor : null, CHUNK_BYTES_MAX);
+        int bytes = chunkBytes();
+        return view.isReadyToScan(
+                onEntry ? treeId : treeId + 1, onEntry ? cursor : null, bytes, bytes / ENTRY_COST_BYTES + 1);
+    }
+
+    private int chunkBytes() {
+        return Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, window.bytes() / CHUNKS_PER_WINDOW));
     }
 
     private boolean send(long nowNs) {
@@ -216,7 +222,7 @@ final class SnapshotSender {
         Chunk chunk = chunks[slot];
         int at = DATA_OFFSET;
         int count = 0;
-        int bytes = Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, window.bytes() / CHUNKS_PER_WINDOW));
+        int bytes = chunkBytes();
         while (at - DATA_OFFSET < bytes && count < bytes / ENTRY_COST_BYTES && seekEntry()) {
             chunk.buffer = SnapshotEntries.withCapacity(chunk.buffer, at, SnapshotEntries.length(cursor));
             at += SnapshotEntries.put(chunk.buffer, at, treeId, cursor);
