@@ -171,10 +171,12 @@ final class WalScanner {
     private long findHeadersBeyond(WalSegment segment, int from, int to) {
         long found = 0;
         int last = Math.min(to, segment.capacity() - WalDescriptor.RECORD_HEADER_LENGTH);
-        for (int at = from; at <= last; at += WalDescriptor.ALIGNMENT) {
+        int at = segment.nextWritten(from, last);
+        while (at <= last) {
             if (segment.validHeader(at, checksum)) {
                 found = Math.max(found, WalDescriptor.durablePosition(segment.buffer(), at));
             }
+            at = segment.nextWritten(at + WalDescriptor.ALIGNMENT, last);
         }
         return found;
     }

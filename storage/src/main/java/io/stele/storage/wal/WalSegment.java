@@ -17,6 +17,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * mapping; what lies below the appended position never changes.
  */
 final class WalSegment implements AutoCloseable {
+    /** A search asks once for this many bytes whether they are readable. */
+    private static final int SEARCH_LENGTH = 4096;
+
     private static final int ZEROS_LENGTH = 64 * 1024;
 
     private final StoredFile file;
@@ -135,6 +138,33 @@ final class WalSegment implements AutoCloseable {
         return offset + WalDescriptor.RECORD_HEADER_LENGTH <= capacity()
                 && readable.contains(offset, WalDescriptor.RECORD_HEADER_LENGTH)
                 && WalDescriptor.position(buffer, offset) == position(offset);
+    }
+
+    /** The first offset from {@code from} on that {@link #looksWritten}; beyond {@code last} if there is none. */
+    int nextWritten(int from, int last) {
+        int at = from;
+        while (at <= last) {
+            int end = Math.min(last, at + SEARCH_LENGTH);
+            if (readable.contains(at, end - at + WalDescriptor.RECORD_HEADER_LENGTH)) {
+                at = skipUnwritten(at, end);
+            } else {
+                while (at <= end && !looksWritten(at)) {
+                    at += WalDescriptor.ALIGNMENT;
+                }
+            }
+            if (at <= end) {
+                break;
+            }
+        }
+        return at;
+    }
+
+    private int skipUnwritten(int from, int last) {
+        int at = from;
+        while (at <= last && WalDescriptor.position(buffer, at) != position(at)) {
+            at += WalDescriptor.ALIGNMENT;
+        }
+        return at;
     }
 
     boolean validHeader(int offset, Checksum checksum) {
