@@ -3,30 +3,32 @@ package io.stele.transport.snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A buffered stream that computes the SHA-256 of what has been read from it, on a second thread once that is much. */
-final class HashedInput extends InputStream {
-    private static final int BLOCK_LENGTH = 512 * 1024;
-    private static final int BLOCKS_MAX = 8;
+/** A snapshot's bytes, buffered in blocks, of which a second thread computes the SHA-256. */
+abstract class HashedInput extends InputStream {
+    static final int BLOCK_LENGTH = 512 * 1024;
+    static final int BLOCKS_MAX = 8;
 
-    private final InputStream source;
-    private final MessageDigest digest = SnapshotWriter.sha256();
-    /** Blocks that have been read to their end, oldest first. Each can be used again once it is hashed. */
-    private final ArrayDeque<CompletableFuture<byte[]>> hashing = new ArrayDeque<>();
-
+    final InputStream source;
+    final MessageDigest digest = SnapshotWriter.sha256();
+    byte[] block;
+    int offset;
+    int limit;
     private ExecutorService hasher;
-    private byte[] block = new byte[BLOCK_LENGTH];
-    private int offset;
-    private int limit;
 
     HashedInput(InputStream source) {
         this.source = source;
     }
+
+    /** The hash of all that precedes the snapshot's own. Call it once, when that much has been read. */
+    abstract byte[] digest() throws IOException;
+
+    /** Makes bytes available in the block; false at the end of the source. */
+    abstract boolean fill() throws IOException;
 
     @Override
     public int read() throws IOException {
@@ -48,25 +50,8 @@ final class HashedInput extends InputStream {
         return count;
     }
 
-    /** The hash of the bytes read so far. Call it once. */
-    byte[] digest() {
-        hashing.forEach(CompletableFuture::join);
-        digest.update(block, 0, offset);
-        return digest.digest();
-    }
-
-    /** False at the end of the source. */
-    private boolean fill() throws IOException {
-        if (offset == BLOCK_LENGTH) {
-            hashBlock();
-        }
-        if (offset == limit) {
-            limit += Math.max(0, source.read(block, limit, BLOCK_LENGTH - limit));
-        }
-        return offset < limit;
-    }
-
-    private void hashBlock() {
+    /** Runs tasks in order. Its thread starts with the first call. */
+    Executor hasher() {
         if (hasher == null) {
             hasher = Executors.newSingleThreadExecutor(task -> {
                 Thread thread = new Thread(task, "stele-snapshot-hash");
@@ -74,18 +59,7 @@ final class HashedInput extends InputStream {
                 return thread;
             });
         }
-        byte[] full = block;
-        hashing.add(CompletableFuture.supplyAsync(
-                () -> {
-                    digest.update(full);
-                    return full;
-                },
-                hasher));
-        block = hashing.size() < BLOCKS_MAX
-                ? new byte[BLOCK_LENGTH]
-                : hashing.remove().join();
-        offset = 0;
-        limit = 0;
+        return hasher;
     }
 
     @Override

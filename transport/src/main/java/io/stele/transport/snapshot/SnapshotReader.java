@@ -64,7 +64,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     /** Reads a stream in one pass, and checks its hash after the last chunk. {@code file} names it in messages. */
     public static SnapshotReader stream(String file, InputStream source) {
-        return inOnePass(file, source, null);
+        return inOnePass(file, new HashedStream(source), null);
     }
 
     /** Like {@link #open} with the hash check, but in one pass: {@link #next} checks the hash at the END chunk. */
@@ -75,7 +75,8 @@ public final class SnapshotReader implements AutoCloseable {
             if (hash == null) {
                 throw withoutHash(file);
             }
-            return inOnePass(file.toString(), Files.newInputStream(file), hash);
+            long length = Files.size(file);
+            return inOnePass(file.toString(), new HashedFile(Files.newInputStream(file), length), hash);
         } catch (NoSuchFileException e) {
             throw new SnapshotException(file + " does not exist", e);
         } catch (IOException e) {
@@ -83,8 +84,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    private static SnapshotReader inOnePass(String file, InputStream source, byte[] hash) {
-        HashedInput in = new HashedInput(source);
+    private static SnapshotReader inOnePass(String file, HashedInput in, byte[] hash) {
         try {
             byte[] begin = in.readNBytes(SnapshotDescriptor.HEADER_LENGTH);
             checkKind(file, begin);
