@@ -53,7 +53,7 @@ public final class EtcdFrontEnd implements FrontEnd {
 
     @Override
     public synchronized void preload() {
-        warmingUp = CompletableFuture.runAsync(WarmUp::run, opener);
+        warmingUp = WarmUp.start();
     }
 
     @Override

@@ -40,6 +40,7 @@ import io.stele.gateway.wire.WireMarshaller;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.FaceSettings;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs gRPC calls in memory, so that the first client does not wait for the JVM to load and link their code. The calls
@@ -53,6 +54,8 @@ final class WarmUp {
     private static final int BUDGET_BYTES = 1 << 20;
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
+    private static CompletableFuture<Void> started;
+
     private final RequestWriter writer = new RequestWriter();
     private final ReplyReader reader = new ReplyReader(1, 1);
     private final EmbeddedChannel client = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
@@ -61,6 +64,18 @@ final class WarmUp {
     private int streamId = 1;
 
     private WarmUp() {}
+
+    /** Runs the calls on a thread of their own, once per process. The result completes when they have ended. */
+    static synchronized CompletableFuture<Void> start() {
+        if (started == null) {
+            started = CompletableFuture.runAsync(WarmUp::run, task -> {
+                Thread thread = new Thread(task, "stele-etcd-load");
+                thread.setDaemon(true);
+                thread.start();
+            });
+        }
+        return started;
+    }
 
     /** Returns the counters of the calls. */
     static MethodTable run() {

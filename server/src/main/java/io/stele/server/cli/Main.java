@@ -11,6 +11,7 @@ import io.stele.server.config.GoInteger;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.config.Version;
+import io.stele.server.network.ClientListeners;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.RollbackDetectedException;
 import io.stele.server.platform.NameCache;
@@ -115,6 +116,9 @@ public final class Main implements Callable<Integer> {
     public static void main(String[] args) {
         NameCache.disable();
         NativeLibraries.skipSystemSearch();
+        if (!Subcommands.isFirst(List.of(args))) {
+            ClientListeners.preloadFrontEnds(); // on another core, while this thread reads the flags
+        }
         System.exit(run(args));
     }
 
@@ -346,7 +350,9 @@ public final class Main implements Callable<Integer> {
 
     /** An error would leave the threads that did start running, and so the process alive without serving. */
     private static Server launch(ServerConfig config, long warmUpTimeoutNs) {
-        NamelessCertificates.install();
+        if (config.clientTls().hasCertificate() || config.peerTls().hasCertificate()) {
+            NamelessCertificates.install(); // it loads every security provider
+        }
         try {
             return Server.launch(config, Main::halt, warmUpTimeoutNs);
         } catch (Error e) {

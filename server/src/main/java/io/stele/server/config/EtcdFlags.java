@@ -134,7 +134,7 @@ public final class EtcdFlags {
 
     private static void addTo(CommandSpec command, Set<String> names, String arity) {
         for (String name : new TreeSet<>(names)) {
-            if (command.findOption("--" + name) == null) {
+            if (!command.optionsMap().containsKey("--" + name)) {
                 command.addOption(OptionSpec.builder("--" + name)
                         .type(String.class)
                         .arity(arity)

@@ -61,6 +61,11 @@ public final class ClientListeners implements AutoCloseable {
         frontEnds.forEach(FrontEnd::preload);
     }
 
+    /** Lets the front ends load their code in the background, before the member's configuration is known. */
+    public static void preloadFrontEnds() {
+        ServiceLoader.load(FrontEnd.class).forEach(FrontEnd::preload);
+    }
+
     /** Whether the client ports listen during recovery. Clients of a cluster should move on to another member. */
     public boolean listensEarly() {
         return !config.cluster().hasPeers() && !config.cluster().existing();
