@@ -6,9 +6,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Fills the last leaf of a tree during a bulk load, whose keys ascend. The path to that leaf has been verified and stays
- * open for rewriting, so an entry needs no search, no checksum and no reservation. Every other entry, including the
- * first of each leaf, takes the {@link TreeWriter}'s way.
+ * Fills the last leaf of a tree during a bulk load, whose keys ascend. The path to that leaf has been verified and
+ * stays open for rewriting, so an entry needs no search, no checksum and no reservation. Every other entry, including
+ * the first of each leaf, goes through the {@link TreeWriter}.
  */
 final class LeafAppender {
     private static final long CLOSED = -1;
