@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 /** A source of known length. The second thread reads and hashes its blocks ahead of the caller. */
 final class HashedFile extends HashedInput {
     /** A length of 0 marks the end. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Block(byte[] bytes, int length) {}
 
     private final ArrayDeque<CompletableFuture<Block>> ahead = new ArrayDeque<>();
