@@ -82,15 +82,14 @@ spec:
             - {name: peer, containerPort: 2380, protocol: TCP}
             - {name: peer-udp, containerPort: 2380, protocol: UDP}
             - {name: metrics, containerPort: 2381, protocol: TCP}
-          # The client port is closed during the warm-up. /livez fails while a damaged member receives a snapshot, and a
-          # restart would begin that transfer again; /metrics needs only a node thread that answers.
+          # The client port is closed during the warm-up, so the probes use the metrics port.
           startupProbe:
-            httpGet: {path: /metrics, port: metrics}
+            httpGet: {path: /livez, port: metrics}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: {{ div .Values.probes.startupSeconds 2 }}
           livenessProbe:
-            httpGet: {path: /metrics, port: metrics}
+            httpGet: {path: /livez, port: metrics}
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: {{ div .Values.probes.livenessSeconds 10 }}

@@ -3,6 +3,7 @@ package io.stele.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
@@ -10,6 +11,7 @@ import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.FaceSettings;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortUse;
+import io.stele.transport.codec.ErrorReplyEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.StatusReplyEncoder;
 import io.stele.transport.frontend.FrontEndContext;
@@ -23,10 +25,11 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The test plays a member that has a leader and serves reads, but reports that it cannot commit. */
+/** The test plays a member that has a leader, but reports that it cannot commit, or refuses requests. */
 @Timeout(60)
 final class CommitHealthTest implements ClientHandler {
     private static final String REASON = "stele: cannot commit: no follower acknowledges entries";
@@ -38,6 +41,12 @@ final class CommitHealthTest implements ClientHandler {
                     PortUse.CLIENTS,
                     frontEnd.protocols(PortUse.CLIENTS)));
     private final HttpClient client = HttpClient.newHttpClient();
+    private ApiError refusal;
+
+    @BeforeEach
+    void start() {
+        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}));
+    }
 
     @AfterEach
     void close() {
@@ -47,7 +56,6 @@ final class CommitHealthTest implements ClientHandler {
 
     @Test
     void shouldFailHealthAndReadinessButStayLive() throws Exception {
-        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}));
         for (String path : List.of("/health", "/readyz")) {
             HttpResponse<String> response = get(path);
             assertEquals(503, response.statusCode());
@@ -55,6 +63,18 @@ final class CommitHealthTest implements ClientHandler {
         }
         assertEquals(200, get("/livez").statusCode());
         assertEquals(200, get("/health?serializable=true").statusCode());
+    }
+
+    @Test
+    void shouldStayLiveWhileTheStateIsDamaged() throws Exception {
+        for (ApiError damage : List.of(ApiError.UNHEALTHY, ApiError.CORRUPT)) {
+            refusal = damage;
+            assertEquals(200, get("/livez").statusCode());
+            assertEquals(503, get("/readyz/serializable_read").statusCode());
+            assertEquals(503, get("/health?serializable=true").statusCode());
+        }
+        refusal = ApiError.UNIMPLEMENTED;
+        assertEquals(503, get("/livez").statusCode());
     }
 
     private HttpResponse<String> get(String path) throws Exception {
@@ -74,6 +94,13 @@ final class CommitHealthTest implements ClientHandler {
     @Override
     public void onRequest(long connectionId, DirectBuffer request, int offset, int length) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        if (refusal != null) {
+            ErrorReplyEncoder error = new ErrorReplyEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+            error.correlationId(ReplySplitter.correlationId(request, offset));
+            error.code(refusal.code()).text(refusal.text());
+            assertEquals(SendResult.QUEUED, link.send(connectionId, buffer, 0, error.limit()));
+            return;
+        }
         StatusReplyEncoder reply = new StatusReplyEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         reply.correlationId(ReplySplitter.correlationId(request, offset)).leaderId(2);
         reply.serverVersion("").storageVersion("").errors(REASON);

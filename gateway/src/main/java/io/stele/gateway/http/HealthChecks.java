@@ -150,7 +150,8 @@ final class HealthChecks {
 
         private void check(String name, Consumer<String> done) {
             switch (name) {
-                case "serializable_read" -> read(true, failure -> done.accept(textOrNull(failure)));
+                case "serializable_read" ->
+                    read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
                 case "linearizable_read" ->
                     status(status -> {
                         if (writeFailure(status) == null) {
@@ -164,6 +165,14 @@ final class HealthChecks {
                             done.accept(alarm(status, List.of("NOSPACE")) == null ? null : "alarm activated: CORRUPT"));
                 default -> status(status -> done.accept(status.getIsLearner() ? "not ready to serve" : null));
             }
+        }
+
+        /** A damaged member that refuses the read is alive, and a restart would begin its repair again. */
+        private boolean isExcused(Status failure) {
+            return root.equals("/livez")
+                    && failure != null
+                    && (ApiError.UNHEALTHY.text().equals(failure.getDescription())
+                            || ApiError.CORRUPT.text().equals(failure.getDescription()));
         }
 
         private static String textOrNull(Status failure) {
