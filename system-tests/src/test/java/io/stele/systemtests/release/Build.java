@@ -1,7 +1,9 @@
 package io.stele.systemtests.release;
 
 import io.stele.perf.process.Program;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A built checkout of Stele, with the class path of each program that the upgrade check runs. */
@@ -10,8 +12,12 @@ record Build(String name, Path home, String serverPath, String ctlPath, String l
         return Program.java(home, serverPath, Program.SERVER_MAIN);
     }
 
-    Program stelectl() {
-        return Program.java(home, ctlPath, Program.CTL_MAIN);
+    /** The default timeouts would fail a new JVM on a busy machine. */
+    Program.Result stelectl(String endpoints, String... command) throws IOException, InterruptedException {
+        List<String> arguments =
+                new ArrayList<>(List.of("--endpoints", endpoints, "--dial-timeout=30s", "--command-timeout=30s"));
+        arguments.addAll(List.of(command));
+        return Program.java(home, ctlPath, Program.CTL_MAIN).run(arguments);
     }
 
     ProcessBuilder load(String endpoints) {

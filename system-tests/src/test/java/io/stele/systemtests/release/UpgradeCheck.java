@@ -79,7 +79,7 @@ public final class UpgradeCheck {
         for (Build build : List.of(released, current)) {
             loads.add(build.load(endpoints).start());
         }
-        expect(0, "OK", current.stelectl().run("--endpoints", endpoints, "put", "by", "new stelectl"));
+        expect(0, "OK", current.stelectl(endpoints, "put", "by", "new stelectl"));
         verify("three released members");
     }
 
@@ -93,7 +93,7 @@ public final class UpgradeCheck {
         elect(m0);
         verify("m1 upgraded, m0 leads");
         if (releasedLevel == 1) {
-            expect(1, "m2", current.stelectl().run("--endpoints", m0.endpoint, "auth", "enable"));
+            expect(1, "m2", current.stelectl(m0.endpoint, "auth", "enable"));
         }
         expect(0, "restored", restoreByRelease(m0, "released-level"));
         check(
@@ -115,7 +115,7 @@ public final class UpgradeCheck {
         for (UpgradedMember member : members) {
             await("feature level " + newLevel + " on " + member.name, () -> featureLevel(member) == newLevel);
         }
-        expect(0, "new stelectl", released.stelectl().run("--endpoints", m0.endpoint, "get", "by"));
+        expect(0, "new stelectl", released.stelectl(m0.endpoint, "get", "by"));
         verify("feature level " + featureLevel(m0));
         if (newLevel > releasedLevel) {
             checkReleaseRefusesNewData(m0, m2);
@@ -226,11 +226,8 @@ public final class UpgradeCheck {
     }
 
     private int reportedLevel(UpgradedMember member, String field) throws Exception {
-        String status = expect(
-                0,
-                "",
-                current.stelectl()
-                        .run("--endpoints", member.endpoint, "endpoint", "status", "--feature-level", "-w", "json"));
+        String status =
+                expect(0, "", current.stelectl(member.endpoint, "endpoint", "status", "--feature-level", "-w", "json"));
         Matcher level = Pattern.compile(field + "\":(\\d+)").matcher(status);
         check(level.find(), "no feature level in " + status);
         return Integer.parseInt(level.group(1));
@@ -239,7 +236,7 @@ public final class UpgradeCheck {
     /** Saves a snapshot of the member, and lets the released build restore it. */
     private Program.Result restoreByRelease(UpgradedMember member, String name) throws Exception {
         String file = work.resolve(name + ".snapshot").toString();
-        expect(0, "", current.stelectl().run("--endpoints", member.endpoint, "snapshot", "save", file));
+        expect(0, "", current.stelectl(member.endpoint, "snapshot", "save", file));
         return released.stele().run(List.of("snapshot", "restore", file, "--data-dir=" + work.resolve(name)));
     }
 
