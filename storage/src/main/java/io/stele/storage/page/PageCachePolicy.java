@@ -26,7 +26,10 @@ public final class PageCachePolicy {
     private final PageFile file;
     private final int blockBytes;
     private final int regionBlocks;
-    /** In the file when it was opened and not written since. The disk may be unable to read such a block. */
+    /**
+     * Not written since the file was opened, or since the store was last cold. Such a block may not be cached, and the
+     * disk may be unable to read it.
+     */
     private final BitSet untouched = new BitSet();
     /** Regions that held values. Their folios are too large for pages. */
     private final BitSet formerValueRegions = new BitSet();
@@ -50,7 +53,7 @@ public final class PageCachePolicy {
         reads = new ReadQueue(file);
         blockBytes = file.meta().blockBytes;
         regionBlocks = file.meta().regionBytes / blockBytes;
-        untouched.set(0, file.stepCount() * file.stepBlocks());
+        markAllUntouched();
     }
 
     /** Sets the reader threads. A store without them is never cold: its callers wait for the disk themselves. */
@@ -123,7 +126,12 @@ public final class PageCachePolicy {
     void onHit() {
         if (hitsLeft > 0 && --hitsLeft == 0) {
             file.cold(false);
+            markAllUntouched(); // probes see only blocks in use, so they say nothing about the free ones
         }
+    }
+
+    private void markAllUntouched() {
+        untouched.set(0, file.stepCount() * file.stepBlocks());
     }
 
     /** Whether {@link #onCached} was called for the page lately, and the node has not waited for the disk since. */

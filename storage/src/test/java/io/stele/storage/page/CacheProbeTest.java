@@ -124,13 +124,27 @@ final class CacheProbeTest {
 
     @Test
     void shouldBeWarmAgainOnceProbesMissNothing() {
-        Fetch fetch = new Fetch();
-        await(() -> get(fetch, 7));
-        for (int i = 0; i < PageCachePolicy.HITS_UNTIL_WARM && probe.isCold(); i++) {
-            assertTrue(get(fetch, 7));
+        probeUntilWarm();
+        assertTrue(probe.run(new Fetch(), () -> assertTrue(false, "a warm store is not probed")));
+    }
+
+    @Test
+    void shouldOverwriteEvictedFreeBlocksAfterTurningWarm() {
+        fill(store.tree(2));
+        for (int i = 0; i < KEYS; i++) {
+            store.tree(2).remove(key(i), 0, Integer.BYTES);
         }
-        assertFalse(probe.isCold());
-        assertTrue(probe.run(fetch, () -> assertTrue(false, "a warm store is not probed")));
+        store.checkpoint();
+        evict();
+        probeUntilWarm();
+
+        fill(store.tree(3));
+
+        // The simulated disk does not see stores through the mapping, so only an overwritten block counts as cached.
+        for (int i = 0; i < KEYS; i++) {
+            UnsafeBuffer key = key(i);
+            assertTrue(probe.runAlways(new Fetch(), () -> store.tree(3).get(key, 0, Integer.BYTES, null)));
+        }
     }
 
     @Test
@@ -169,6 +183,21 @@ final class CacheProbeTest {
         assertFalse(get(fetch, 7));
         store.pageCache().abandonReads();
         assertFalse(fetch.isWaiting());
+    }
+
+    private void probeUntilWarm() {
+        Fetch fetch = new Fetch();
+        await(() -> get(fetch, 7));
+        for (int i = 0; i < PageCachePolicy.HITS_UNTIL_WARM && probe.isCold(); i++) {
+            assertTrue(get(fetch, 7));
+        }
+        assertFalse(probe.isCold());
+    }
+
+    private static void fill(BTree target) {
+        for (int i = 0; i < KEYS; i++) {
+            target.put(key(i), 0, Integer.BYTES, new UnsafeBuffer(new byte[200]), 0, 200, false);
+        }
     }
 
     private boolean get(Fetch fetch, int number) {
