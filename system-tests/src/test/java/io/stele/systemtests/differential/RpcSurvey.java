@@ -139,7 +139,18 @@ final class RpcSurvey {
         killOther.run();
         await(client, "Status", message -> !message.has("leader"));
         values.put("LEARNER", values.get("OTHER"));
-        for (Request request : requests) {
+        // Status comes first and alone: once writes have failed for a while, Stele adds the reason to its errors.
+        sendWithoutQuorum(client, request -> request.method.equals("Status"));
+        outcomes.forEach((name, outcome) -> {
+            if (name.startsWith("Status ")) {
+                outcome.join();
+            }
+        });
+        sendWithoutQuorum(client, request -> !request.method.equals("Status"));
+    }
+
+    private void sendWithoutQuorum(RpcClient client, Predicate<Request> isSelected) {
+        for (Request request : requests.stream().filter(isSelected).toList()) {
             for (boolean requiresLeader : List.of(false, true)) {
                 String condition = requiresLeader ? ", no quorum, leader required" : ", no quorum";
                 Call call = call(request, requiresLeader);

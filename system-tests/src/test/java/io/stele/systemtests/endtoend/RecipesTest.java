@@ -128,12 +128,10 @@ class RecipesTest {
     void shouldHoldALockThroughASignalUntilItsCommandExits(@TempDir Path pipes) throws Exception {
         Path pipe = pipes.resolve("pipe");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
-        List<String> arguments = List.of("--endpoints", endpoint, "lock", "signalled", "--", "sh", "-c");
-        List<String> command = new ArrayList<>(arguments);
-        command.add("exec 3< " + pipe + "; echo begun; read -r line <&3; exit 3");
+        String command = "exec 3< " + pipe + "; echo begun; read -r line <&3; exit 3";
         try (RandomAccessFile end = new RandomAccessFile(pipe.toFile(), "rw");
                 LeaseSession session = LeaseSession.open(whole, 60).join()) {
-            Process holder = Program.java(Program.CTL_MAIN).builder(command).start();
+            Process holder = lockProcess("signalled", "--", "sh", "-c", command).start();
             assertEquals("begun", holder.inputReader().readLine());
             CompletableFuture<Mutex.Held> next = new Mutex(session, "signalled").lock();
             holder.destroy();
@@ -175,7 +173,7 @@ class RecipesTest {
     }
 
     private ProcessBuilder lockProcess(String... words) {
-        List<String> arguments = new ArrayList<>(List.of("--endpoints", endpoint, "lock"));
+        List<String> arguments = new ArrayList<>(List.of("--endpoints", endpoint, "--dial-timeout=30s", "lock"));
         arguments.addAll(List.of(words));
         return Program.java(Program.CTL_MAIN).builder(arguments);
     }
