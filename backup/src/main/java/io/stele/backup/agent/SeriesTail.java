@@ -38,6 +38,7 @@ final class SeriesTail {
     private int tipGroupFiles;
     private BackupFile reached;
     private long replayBytes;
+    private long firstGroup;
     private long scannedGroup;
     private int refreshCount;
 
@@ -65,12 +66,14 @@ final class SeriesTail {
         tip = last == null ? null : tip;
     }
 
+    /** If only an even earlier group continues the snapshot, the log seems broken, which costs a new snapshot. */
     private void restartScan(BackupFile newest) {
         snapshot = newest;
         reached = newest;
         replayBytes = 0;
         int position = Math.max(0, listing.groupAt(newest == null ? Long.MAX_VALUE : newest.index()) - 1);
-        scannedGroup = listing.groups().isEmpty() ? 0 : listing.groups().get(position);
+        firstGroup = listing.groups().isEmpty() ? 0 : listing.groups().get(position);
+        scannedGroup = firstGroup;
     }
 
     /** Follows the log from the snapshot; returns the segment that reaches furthest, or null. */
@@ -115,6 +118,11 @@ final class SeriesTail {
 
     Series.Listing listing() {
         return listing;
+    }
+
+    /** The groups through which the log has been followed from the newest snapshot. */
+    List<Long> groupsSinceSnapshot() {
+        return listing.groups().stream().filter(group -> group >= firstGroup).toList();
     }
 
     /** The snapshots that are not known to be damaged, in log order. */

@@ -126,7 +126,7 @@ final class Verifier {
         } else if (isPassDue) {
             passSnapshot = newest;
             restIntervals = 0;
-            segments = new SegmentIndex(tail.series, tail.listing());
+            segments = new SegmentIndex(tail.series, tail.groupsSinceSnapshot());
             begin(newest, tail.tip().index());
         } else if (nowNs - nextLengthCheckNs >= 0) {
             nextLengthCheckNs = nowNs + REST_MIN * intervalNs;

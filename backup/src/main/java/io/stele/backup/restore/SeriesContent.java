@@ -39,11 +39,9 @@ public final class SeriesContent {
         this.reading = reading;
         idleMarks = readIdleMarks(series.list());
         listing = series.list();
-        segments = new SegmentIndex(series, listing);
+        segments = new SegmentIndex(series, listing.groups());
         List<String> unknown = new ArrayList<>(listing.unknown());
-        for (long group : listing.groups()) {
-            series.segments(group, unknown).forEach(this::addSegment);
-        }
+        segments.forEach(unknown, this::addSegment);
         snapshots = series.list().snapshots();
         snapshots.forEach(this::note);
         unknown.forEach(reading::warnOfForeign);
@@ -127,12 +125,19 @@ public final class SeriesContent {
             return; // it only marks where the log resumes, at a state that the member no longer knew
         }
         note(segment);
-        Run run = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-        if (run == null || segment.afterIndex() > run.last.index()) {
-            runs.add(new Run(segment.afterIndex(), segment));
-        } else if (segment.index() > run.last.index()) {
-            runs.set(runs.size() - 1, new Run(Math.min(run.afterIndex, segment.afterIndex()), segment));
+        // Groups overlap, so the segment may belong before the last run, and may join several.
+        int position = runs.size();
+        while (position > 0 && runs.get(position - 1).afterIndex > segment.index()) {
+            position--;
         }
+        Run joined = new Run(segment.afterIndex(), segment);
+        while (position > 0 && runs.get(position - 1).last.index() >= joined.afterIndex) {
+            Run run = runs.remove(--position);
+            joined = new Run(
+                    Math.min(run.afterIndex, joined.afterIndex),
+                    joined.last.index() > run.last.index() ? joined.last : run.last);
+        }
+        runs.add(position, joined);
     }
 
     private void note(BackupFile file) {
