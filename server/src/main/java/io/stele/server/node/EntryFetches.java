@@ -5,6 +5,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.page.Fetch;
 import io.stele.storage.wal.EntryView;
+import java.util.Arrays;
 
 /**
  * While the store is cold, has the blocks of the next entries read, from the moment that they are appended. The reads
@@ -21,6 +22,9 @@ final class EntryFetches {
     private final EntryView entry = new EntryView();
     private final Slot[] slots = new Slot[ENTRIES_MAX];
 
+    /** The slot with the highest index; null if there is none. */
+    private Slot newest;
+
     EntryFetches(ReplicatedLog log, StateView state, CycleTime time) {
         this.log = log;
         this.state = state;
@@ -32,6 +36,7 @@ final class EntryFetches {
         if (!state.machine().isCold()) {
             return 0;
         }
+        forgetReplacedEntries();
         long from = state.machine().appliedIndex() + 1;
         long to = Math.min(log.appendedIndex(), from + ENTRIES_MAX - 1);
         long beganNs = from > to ? 0 : time.source().nanoTime();
@@ -54,6 +59,7 @@ final class EntryFetches {
         if (!state.machine().isCold()) {
             return true;
         }
+        forgetReplacedEntries();
         Slot slot = slot(logIndex);
         if (!slot.isReady && !slot.fetch.isWaiting()) {
             probe(slot);
@@ -75,12 +81,19 @@ final class EntryFetches {
                         slot.fetch);
     }
 
-    /** Another leader may have replaced the entry, so its term is part of its identity. */
+    /** Another leader may have replaced entries. If the newest one has kept its term, so have all before it. */
+    private void forgetReplacedEntries() {
+        if (newest != null && log.termAt(newest.logIndex) != newest.term) {
+            Arrays.fill(slots, null);
+            newest = null;
+        }
+    }
+
     private Slot slot(long logIndex) {
         int at = (int) (logIndex % ENTRIES_MAX);
-        long term = log.termAt(logIndex);
-        if (slots[at] == null || slots[at].logIndex != logIndex || slots[at].term != term) {
-            slots[at] = new Slot(logIndex, term);
+        if (slots[at] == null || slots[at].logIndex != logIndex) {
+            slots[at] = new Slot(logIndex, log.termAt(logIndex));
+            newest = newest == null || logIndex > newest.logIndex ? slots[at] : newest;
         }
         return slots[at];
     }
