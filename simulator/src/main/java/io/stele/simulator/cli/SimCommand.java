@@ -1,5 +1,6 @@
 package io.stele.simulator.cli;
 
+import io.stele.server.config.Version;
 import io.stele.simulator.Ports;
 import io.stele.simulator.Simulation;
 import io.stele.simulator.Sometimes;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "stele-sim",
         mixinStandardHelpOptions = true,
-        version = "stele-sim 0.1.0",
+        version = "stele-sim " + Version.NUMBER,
         sortOptions = false,
         subcommands = SweepCommand.class,
         description = {
