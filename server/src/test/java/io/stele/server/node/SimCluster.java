@@ -444,6 +444,11 @@ public final class SimCluster implements AutoCloseable {
         return member;
     }
 
+    /** Members exchange keys and encrypt their frames, from their next start. */
+    public void encryptPeerFrames() {
+        network.sealed(true);
+    }
+
     public void round() {
         nowNs += ROUND_NS;
         members.forEach(Member::round);

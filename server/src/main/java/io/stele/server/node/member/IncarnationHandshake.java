@@ -133,6 +133,13 @@ public final class IncarnationHandshake {
                 sendHandshake(memberId, true);
             }
         }
+        // Until it hears from this process, a provisional peer encrypts its frames with the previous one's keys.
+        for (int i = 0; i < provisionalPeers.count(); i++) {
+            long memberId = provisionalPeers.memberId(i);
+            if (repeats || peers.version(memberId) == null) {
+                sendHandshake(memberId, true);
+            }
+        }
         return 0;
     }
 

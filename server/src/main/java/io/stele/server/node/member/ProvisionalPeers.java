@@ -59,6 +59,14 @@ public final class ProvisionalPeers {
         this.peers = peers;
     }
 
+    int count() {
+        return provisionalPeers.size();
+    }
+
+    long memberId(int index) {
+        return provisionalPeers.get(index).memberId;
+    }
+
     /** Sends the member list to a peer that has applied less and has another membership. */
     void onState(long memberId, long appliedIndex, long memberDigest) {
         if (appliedIndex >= state.machine().appliedIndex()

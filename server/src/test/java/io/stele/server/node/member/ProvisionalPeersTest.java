@@ -9,6 +9,7 @@ import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,35 @@ final class ProvisionalPeersTest {
             cluster.until("the member has caught up", () -> away.machine().keyCount() == 2);
             assertTrue(away.machine().members().membership().contains(fourth.id()));
             assertTrue(fourth.isLeader());
+            assertEquals(term, fourth.node.raft().term(), "no election was needed");
+            assertEquals("2", away.getNow("b", false));
+        }
+    }
+
+    /** The leader has keys for the previous process, and only a frame from the new one makes it change them. */
+    @Test
+    void shouldFollowAProvisionalLeaderAfterARestartWithEncryptedFrames() {
+        long[] getsNoEntries = new long[1];
+        SimPeerFaults networkFaults = new SimPeerFaults() {
+            @Override
+            public long delayNs(long from, long to, StreamKind streamKind, int length) {
+                return to == getsNoEntries[0] && streamKind == StreamKind.BULK ? -1 : 0;
+            }
+        };
+        try (SimCluster cluster = new SimCluster(3, networkFaults)) {
+            cluster.encryptPeerFrames();
+            Member away = fourthLeads(cluster);
+            Member fourth = cluster.leader();
+            long term = fourth.node.raft().term();
+            away.start();
+            getsNoEntries[0] = away.id();
+            cluster.until("the member follows", () -> away.node.raft().leaderId() == fourth.id());
+            cluster.rounds(1_000);
+
+            away.killAndStart();
+            getsNoEntries[0] = 0;
+            assertFalse(away.machine().members().membership().contains(fourth.id()));
+            cluster.until("the member has caught up", () -> away.machine().keyCount() == 2);
             assertEquals(term, fourth.node.raft().term(), "no election was needed");
             assertEquals("2", away.getNow("b", false));
         }
