@@ -290,6 +290,11 @@ public final class ClusterWorld {
         if (!hasCause) {
             throw new Violation("no failure without a cause", member + ": " + e.getMessage(), e);
         }
+        if (isFaultPhaseOver && member.diskFaults.errorHappened()) {
+            // The node learns of another thread's failed write only later, when the nemesis may have ended.
+            coverage.note(Sometimes.STOPPED_ON_ERROR_AFTER_FAULT_PHASE);
+            scheduler.once(time.nanoTime(), member::boot);
+        }
         if (isExplainedByRot) {
             log(member + " stops: " + e.getMessage());
             return;

@@ -74,6 +74,19 @@ class ScenariosTest {
         });
     }
 
+    /** The nemesis has ended before a script runs, so it restarts no member. */
+    @Test
+    void shouldRestartAMemberThatStopsOnAnInjectedErrorAfterTheFaultPhase() {
+        assertReaches(
+                Sometimes.STOPPED_ON_ERROR_AFTER_FAULT_PHASE,
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, world -> {
+                    SimMember leader = awaitLeader(world, 0);
+                    int bootNumber = leader.bootNumber();
+                    leader.diskFaults.arm(0, DiskFault.EIO);
+                    await(world, "the restart", () -> leader.isUp() && leader.bootNumber() > bootNumber);
+                }));
+    }
+
     /** Its lease clock stops, so a lease may outlive its TTL by the length of the pauses. */
     @Test
     void shouldAllowLeasesToExpireLateOnALeaderThatPauses() {
