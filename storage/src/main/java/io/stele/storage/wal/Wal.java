@@ -295,7 +295,7 @@ public final class Wal implements AutoCloseable {
         long position = entries.position(index);
         WalSegment segment = segment(position);
         int offset = WalDescriptor.offset(position);
-        if (!segment.validHeader(offset, readChecksum)
+        if (!segment.isHeaderIntact(offset, readChecksum)
                 || WalDescriptor.payloadCrc(segment.buffer(), offset) != payloadCrc) {
             throw damage(index, segment, offset);
         }

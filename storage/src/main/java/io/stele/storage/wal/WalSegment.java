@@ -168,7 +168,12 @@ final class WalSegment implements AutoCloseable {
     }
 
     boolean validHeader(int offset, Checksum checksum) {
-        if (!looksWritten(offset)
+        return looksWritten(offset) && isHeaderIntact(offset, checksum);
+    }
+
+    /** For a header that has just been read through the mapping, so that the disk need not be asked for it. */
+    boolean isHeaderIntact(int offset, Checksum checksum) {
+        if (WalDescriptor.position(buffer, offset) != position(offset)
                 || WalDescriptor.headerCrc(buffer, offset)
                         != WalDescriptor.computeHeaderCrc(buffer, offset, checksum, salt)) {
             return false;

@@ -64,6 +64,27 @@ final class WalStagingTest {
         assertEntries(expected);
     }
 
+    /** The rest of a recycled segment is often not cached. */
+    @Test
+    void shouldVerifyANewEntryWithoutReadingTheDisk() {
+        SimDisk other = new SimDisk();
+        try (FileStore files = other.mount();
+                Wal log = Wal.open(
+                        files, new WalContext().segmentLength(256 * 1024).salt(7))) {
+            other.evict(1, 1);
+            UnsafeBuffer payload = new UnsafeBuffer(new byte[10_000]);
+            for (int index = 1; index <= 20; index++) {
+                log.append(index, 1, TYPE, payload, 0, payload.capacity());
+                log.flush();
+                long before = other.blockingReads();
+                assertTrue(log.read(index, view));
+                log.verifyCopy(index, view.crc());
+                assertEquals(before, other.blockingReads());
+            }
+            assertThrows(StorageException.class, () -> log.verifyCopy(20, view.crc() + 1));
+        }
+    }
+
     @Test
     void shouldWriteAdjacentStagedPayloadsTogether() {
         long position = wal.appendedPosition();
