@@ -14,7 +14,7 @@ public final class BulkLoad implements AutoCloseable {
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** A sync covers a multiple of the first of these, which is longer than a folio, and at most the second. */
-    private static final int SYNC_BYTES_MIN = 4 << 20;
+    private static final int SYNC_BYTES_MIN = 16 << 20;
 
     private static final int SYNC_BYTES_MAX = 256 << 20;
 

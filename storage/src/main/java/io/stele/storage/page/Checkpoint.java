@@ -76,6 +76,15 @@ public final class Checkpoint {
         }
     }
 
+    /** Like {@link #run}, with one sync of the whole file. For a store that nothing changes meanwhile. */
+    void runWithOneSync() {
+        seal();
+        pages.awaitValues();
+        file.syncAll();
+        nextRange = ranges.length;
+        run();
+    }
+
     /** The share of its syncs that are done; 1 once its root is durable. Any thread. */
     public double progress() {
         return progress;

@@ -364,6 +364,10 @@ final class PageFile implements AutoCloseable {
         }
     }
 
+    void syncAll() {
+        file.sync();
+    }
+
     /** Makes the roots durable that were written. */
     void syncRoots() {
         MappedRegion region;

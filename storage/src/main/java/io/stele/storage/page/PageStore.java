@@ -250,7 +250,11 @@ public final class PageStore implements AutoCloseable {
     /** A checkpoint in one go, for start-up, shutdown and tests. */
     public void checkpoint() {
         Checkpoint checkpoint = begin();
-        checkpoint.run();
+        if (isBulkLoad) {
+            checkpoint.runWithOneSync(); // most regions are synced already, but each call would flush the disk
+        } else {
+            checkpoint.run();
+        }
         complete(checkpoint);
     }
 
