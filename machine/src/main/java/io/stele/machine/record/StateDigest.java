@@ -4,7 +4,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.index.KeyRecord;
 import io.stele.storage.page.Slice;
+import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.UnsafeApi;
 
 /**
  * A 128-bit sum over all live keys, leases and sessions, maintained incrementally by adding and subtracting hashes. It
@@ -158,14 +160,22 @@ public final class StateDigest {
         long second = fold(seed ^ length, FACTOR_C);
         int at = offset;
         int end = offset + length;
+        value.boundsCheck(offset, length); // once: a check for each word would take a third of the time
+        byte[] array = value.byteArray();
+        long address = value.addressOffset();
         for (; end - at >= 2 * Long.BYTES; at += 2 * Long.BYTES) {
-            long low = value.getLong(at, LITTLE_ENDIAN);
-            long high = value.getLong(at + Long.BYTES, LITTLE_ENDIAN);
+            long low = word(array, address + at);
+            long high = word(array, address + at + Long.BYTES);
             first = step(first, low, high);
             second = step(second, low, high);
         }
         into[0] = hashFrom(first, value, at, end);
         into[1] = hashFrom(second, value, at, end);
+    }
+
+    private static long word(byte[] array, long address) {
+        long word = UnsafeApi.getLong(array, address);
+        return BufferUtil.NATIVE_BYTE_ORDER == LITTLE_ENDIAN ? word : Long.reverseBytes(word);
     }
 
     private static long step(long hash, long low, long high) {
