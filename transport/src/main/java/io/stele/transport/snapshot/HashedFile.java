@@ -13,6 +13,12 @@ final class HashedFile extends HashedInput {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Block(byte[] bytes, int length) {}
 
+    /** Enough for the caller to go on while the second thread waits for a processor. */
+    private static final int AHEAD_BLOCKS = 32;
+
+    /** Short, because the JVM uses its fastest SHA-256 code only after some thousand calls. */
+    private static final int UPDATE_LENGTH = 4096;
+
     private final ArrayDeque<CompletableFuture<Block>> ahead = new ArrayDeque<>();
 
     /** Belongs to the second thread. */
@@ -22,7 +28,7 @@ final class HashedFile extends HashedInput {
     HashedFile(InputStream source, long length) {
         super(source);
         unhashedLength = length - SnapshotDescriptor.HASH_LENGTH;
-        for (int i = 1; i < BLOCKS_MAX; i++) {
+        for (long i = Math.min(AHEAD_BLOCKS, length / BLOCK_LENGTH + 1); i > 0; i--) {
             readAhead(new byte[BLOCK_LENGTH]);
         }
         block = new byte[BLOCK_LENGTH];
@@ -54,7 +60,9 @@ final class HashedFile extends HashedInput {
         try {
             int length = source.readNBytes(bytes, 0, bytes.length);
             int hashed = (int) Math.min(length, unhashedLength);
-            digest.update(bytes, 0, hashed);
+            for (int at = 0; at < hashed; at += UPDATE_LENGTH) {
+                digest.update(bytes, at, Math.min(UPDATE_LENGTH, hashed - at));
+            }
             unhashedLength -= hashed;
             return new Block(bytes, length);
         } catch (IOException e) {

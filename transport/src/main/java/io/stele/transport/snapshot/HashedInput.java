@@ -11,7 +11,6 @@ import java.util.concurrent.Executors;
 /** A snapshot's bytes, buffered in blocks, of which a second thread computes the SHA-256. */
 abstract class HashedInput extends InputStream {
     static final int BLOCK_LENGTH = 512 * 1024;
-    static final int BLOCKS_MAX = 8;
 
     final InputStream source;
     final MessageDigest digest = SnapshotWriter.sha256();

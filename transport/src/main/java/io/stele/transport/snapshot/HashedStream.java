@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** A source that only the caller's thread may read. The second thread hashes the blocks that it has finished. */
 final class HashedStream extends HashedInput {
+    private static final int BLOCKS_MAX = 8;
+
     /** Blocks that have been read to their end, oldest first. Each can be used again once it is hashed. */
     private final ArrayDeque<CompletableFuture<byte[]>> hashing = new ArrayDeque<>();
 
