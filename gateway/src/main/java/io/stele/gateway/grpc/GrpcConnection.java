@@ -39,6 +39,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final Runnable flushTask = this::flushNow;
 
     private ChannelHandlerContext context;
+    private PingAcks pingAcks;
     private Future<?> keepaliveTimer;
     private boolean isFlushDue;
     private int unsentFrameCount;
@@ -66,6 +67,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext added) throws Exception {
         context = added;
+        pingAcks = new PingAcks(added.executor(), this::acknowledgePing);
         added.pipeline().addBefore(added.name(), null, batch);
         super.handlerAdded(added);
         decoder()
@@ -90,6 +92,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     @Override
     public void channelInactive(ChannelHandlerContext ignored) throws Exception {
         keepaliveTimer.cancel(false);
+        pingAcks.cancel();
         if (shutdownTimer != null) {
             shutdownTimer.cancel(false);
         }
@@ -122,6 +125,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     ChannelFuture writeData(Http2Stream stream, ByteBuf bytes, boolean isLast) {
         flushLater();
+        pingAcks.onData(bytes.readableBytes());
         unsentFrameCount++;
         return encoder()
                 .writeData(context, stream.id(), bytes, 0, isLast, promise(stream, isLast))
@@ -154,6 +158,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /** Sends a whole unary response, for which {@link #canBatch} holds, and closes its stream. */
     void batch(Http2Stream stream, Object message, int messageLength) {
+        pingAcks.onData(MessageDecoder.PREFIX_LENGTH + messageLength);
         try {
             batch.add(stream, message, messageLength);
         } catch (Http2Exception | RuntimeException | Error e) {
@@ -192,7 +197,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     // ---- keepalive
 
-    void onPing() {
+    void onPing(long payload) {
+        pingAcks.onPing(payload);
         if (unsentFrameCount > 0) {
             keepalive.onResponse();
         }
@@ -206,6 +212,11 @@ final class GrpcConnection extends Http2ConnectionHandler {
             context.flush();
             cutOff();
         }
+    }
+
+    private void acknowledgePing(long payload) {
+        encoder().writePing(context, true, payload, context.newPromise());
+        flushLater();
     }
 
     private void scheduleKeepalive(long nowNs) {

@@ -130,6 +130,7 @@ public final class GrpcServer implements AutoCloseable {
                             .initialWindowSize(FLOW_CONTROL_WINDOW)
                             .maxConcurrentStreams(settings.streamsMax())
                             .maxHeaderListSize(METADATA_BYTES_MAX))
+                    .autoAckPingFrame(false) // see PingAcks
                     .decoderEnforceMaxRstFramesPerWindow(0, 0) // OpenStreams slows such a client down instead
                     .encoderEnforceMaxRstFramesPerWindow(0, 0)
                     .build();

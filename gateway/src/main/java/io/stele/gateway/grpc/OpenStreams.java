@@ -174,7 +174,7 @@ final class OpenStreams extends Http2EventAdapter {
 
     @Override
     public void onPingRead(ChannelHandlerContext context, long data) {
-        connection.onPing();
+        connection.onPing(data);
     }
 
     @Override
