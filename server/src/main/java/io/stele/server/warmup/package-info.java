@@ -4,7 +4,7 @@
  * <h2>Alternatives to the warm-up and to the compiler flags</h2>
  *
  * <ul>
- *   <li>The usual C2 thresholds: C2 takes twice the CPU time, and the puts are no faster.
+ *   <li>The usual C2 thresholds: C2 takes more CPU time after a start, and the puts are no faster.
  *   <li>C1 alone ({@code -XX:TieredStopAtLevel=1}): Faster during warm-up, but slower from then on. C1 has no
  *       intrinsics for the bounds checks, copies and 128-bit products that the page store uses.
  *   <li>Less inlining or profiling in C1: No measurable gain.
