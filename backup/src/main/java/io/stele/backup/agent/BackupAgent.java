@@ -180,7 +180,7 @@ public final class BackupAgent {
             boolean isWriter = view.isLeader() || tail.writerId() == context.memberId();
             deleteOldFiles(tails, isWriter, view.timeMs());
             verifier.onPoll(pollNs);
-            considerSnapshot(isWriter || verifier.isChainBroken(), view);
+            considerSnapshot(isWriter || needsOwnSnapshot(), view);
             extendLog(isWriter, view);
         }
     }
@@ -307,9 +307,15 @@ public final class BackupAgent {
         }
     }
 
+    /** Other members do not know of these reasons, so this one takes the snapshot even if another writes the log. */
+    private boolean needsOwnSnapshot() {
+        BackupFile last = tail.snapshot();
+        return verifier.isChainBroken() || (last != null && last.index() < snapshotWantedFrom);
+    }
+
     private boolean isSnapshotDue(long nowMs) {
         BackupFile last = tail.snapshot();
-        if (!tail.isRestorable() || verifier.isChainBroken() || last.index() < snapshotWantedFrom) {
+        if (!tail.isRestorable() || needsOwnSnapshot()) {
             return true;
         }
         long ageMsMax = context.retentionMs() == 0

@@ -114,6 +114,39 @@ final class ContinuousBackupTest {
         assertRestoresTheLeadersState(backup.history());
     }
 
+    /** After its restart the follower has no digest for the series' end, which only the follower itself knows. */
+    @Test
+    void shouldTakeTheSnapshotForAnUnprovenSeriesAfterAnotherMemberTakesOver() throws IOException {
+        SimCluster cluster = backup.start(3);
+        backup.write("before", 5);
+        backup.awaitBackedUp();
+        cluster.members.forEach(member -> member.isBackupHanging = true);
+        backup.write("meanwhile", 5);
+        Member leader = cluster.leader();
+        Member follower = cluster.follower();
+        cluster.untilCaughtUp(follower, leader);
+        follower.stop();
+        follower.isBackupHanging = false;
+        follower.start();
+        int segmentCount = files(backup.directory(), ".log").size();
+        for (int round = 0; files(backup.directory(), ".log").size() == segmentCount; round++) {
+            assertTrue(round < 10_000, "the follower wrote no segment");
+            cluster.round();
+        }
+        follower.isBackupHanging = true;
+        leader.isBackupHanging = false;
+        backup.write("after", 5);
+        cluster.until("the leader has written", () -> backup.status(leader).revision() == 16);
+        assertEquals(1, files(backup.directory(), ".snap").size());
+
+        cluster.members.forEach(member -> member.isBackupHanging = false);
+        cluster.rounds(500);
+        backup.awaitBackedUp();
+        assertTrue(files(backup.directory(), ".snap").size() > 1, "the follower took no snapshot");
+        assertEquals(List.of(), verify(backup.history()));
+        assertRestoresTheLeadersState(backup.history());
+    }
+
     @Test
     void shouldKeepFilesPrivateAndAddNoneWhileIdle() throws IOException {
         backup.snapshotIntervalMs = 200;
