@@ -20,7 +20,7 @@ public final class BulkLoad implements AutoCloseable {
 
     private final PageStore store;
     private final CompletableFuture<Void> ended;
-    private long syncedEnd;
+    private volatile long syncedEnd;
     private volatile boolean isClosed;
 
     public BulkLoad(PageStore store) {
@@ -57,12 +57,18 @@ public final class BulkLoad implements AutoCloseable {
 
     private boolean sync() {
         long end = store.valueWriter().queue().writtenEnd() & -SYNC_BYTES_MIN;
-        int length = (int) Math.min(SYNC_BYTES_MAX, Math.min(end, store.fileLength()) - syncedEnd);
+        long start = syncedEnd;
+        int length = (int) Math.min(SYNC_BYTES_MAX, Math.min(end, store.fileLength()) - start);
         if (length > 0) {
-            store.file().syncRange(syncedEnd, length);
-            syncedEnd += length;
+            store.file().syncRange(start, length);
+            syncedEnd = start + length;
         }
         return length > 0;
+    }
+
+    /** The file offset that the background syncs have reached. */
+    long syncedEnd() {
+        return syncedEnd;
     }
 
     /** Ends the threads, and throws what one has failed with. The store must then be discarded. */

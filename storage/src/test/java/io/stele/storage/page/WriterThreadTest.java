@@ -6,17 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimDisk;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -143,9 +148,37 @@ final class WriterThreadTest {
         assertHolds(model, open().tree(1).cursor());
     }
 
+    /** On a real file, because the simulated disk cannot map the range that a bulk load syncs. */
+    @Test
+    @Timeout(120)
+    void shouldSyncALongLoadInTheBackground(@TempDir Path directory) throws InterruptedException {
+        Random random = new Random(1);
+        try (DiskFileStore files = DiskFileStore.open(directory);
+                PageStore loaded = open(files)) {
+            store = loaded;
+            try (BulkLoad writer = new BulkLoad(store)) {
+                for (int key = 0; key < 2000; key++) {
+                    put(key, 20_000, random);
+                }
+                while (writer.syncedEnd() < 32 << 20) {
+                    Thread.sleep(5);
+                }
+            }
+            store.checkpoint();
+        }
+        try (DiskFileStore files = DiskFileStore.open(directory);
+                PageStore reopened = open(files)) {
+            assertHolds(model, reopened.tree(1).cursor());
+        }
+    }
+
     private PageStore open() {
+        return open(disk.mount());
+    }
+
+    private static PageStore open(FileStore files) {
         PageStoreContext context = Stores.context(BLOCK, REGION, 2 * BLOCK);
-        PageStore opened = PageStore.open(disk.mount(), context);
+        PageStore opened = PageStore.open(files, context);
         opened.tree(1).useExtents((key, value, into) -> 0);
         return opened;
     }
