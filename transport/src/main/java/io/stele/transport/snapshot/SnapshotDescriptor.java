@@ -130,6 +130,8 @@ public final class SnapshotDescriptor {
         buffer.boundsCheck(offset, length);
         if (buffer.byteArray() != null) {
             crc.update(buffer.byteArray(), buffer.wrapAdjustment() + offset, length);
+        } else if (buffer.byteBuffer() != null) {
+            crc.update(buffer.byteBuffer().duplicate().clear().slice(buffer.wrapAdjustment() + offset, length));
         } else {
             byte[] bytes = new byte[length];
             buffer.getBytes(offset, bytes);

@@ -1,15 +1,12 @@
 package io.stele.transport.snapshot;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.agrona.CloseHelper;
@@ -19,27 +16,33 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SnapshotReader implements AutoCloseable {
     private static final int BBOLT_MAGIC = 0xED0CDAED;
     private static final int BBOLT_MAGIC_OFFSET = 16;
-    private static final int COPY_LENGTH = 256 * 1024;
+    private static final int SPARE_LENGTH_MAX = 256 * 1024;
+
+    private enum HashCheck {
+        NONE,
+        FIRST,
+        LAST
+    }
 
     private final String file;
-    private final DataInputStream in;
+    private final SnapshotInput in;
     private final SnapshotHeader header;
     private final byte[] hash;
-
-    /** The input, if the hash is checked at the end; otherwise null. */
-    private final HashedInput running;
-
+    private final HashCheck hashCheck;
+    private final UnsafeBuffer chunk;
+    private ByteBuffer chunkBytes;
     private long position = SnapshotDescriptor.HEADER_LENGTH;
-    private UnsafeBuffer chunk = new UnsafeBuffer(new byte[0]);
     private int chunkType;
     private int chunkLength;
 
-    private SnapshotReader(String file, InputStream in, SnapshotHeader header, byte[] hash, HashedInput running) {
-        this.running = running;
+    private SnapshotReader(String file, SnapshotInput in, SnapshotHeader header, byte[] hash, HashCheck hashCheck) {
         this.file = file;
-        this.in = new DataInputStream(in);
+        this.in = in;
         this.header = header;
         this.hash = hash;
+        this.hashCheck = hashCheck;
+        chunkBytes = in.allocate(SnapshotDescriptor.BLOCK_LENGTH);
+        chunk = new UnsafeBuffer(chunkBytes);
     }
 
     /**
@@ -47,52 +50,51 @@ public final class SnapshotReader implements AutoCloseable {
      * verified.
      */
     public static SnapshotReader open(Path file, boolean checksHash) {
-        try {
-            byte[] begin = begin(file);
-            checkKind(file.toString(), begin);
-            byte[] hash = hash(file, checksHash);
-            SnapshotHeader header = readHeader(file.toString(), begin);
-            InputStream in = new BufferedInputStream(Files.newInputStream(file), COPY_LENGTH);
-            in.skipNBytes(SnapshotDescriptor.HEADER_LENGTH);
-            return new SnapshotReader(file.toString(), in, header, hash, null);
-        } catch (NoSuchFileException e) {
-            throw new SnapshotException(file + " does not exist", e);
-        } catch (IOException e) {
-            throw unreadable(file.toString(), e);
-        }
+        return openFile(file, checksHash ? HashCheck.FIRST : HashCheck.NONE);
     }
 
     /** Reads a stream in one pass, and checks its hash after the last chunk. {@code file} names it in messages. */
     public static SnapshotReader stream(String file, InputStream source) {
-        return inOnePass(file, new HashedStream(source), null);
+        SnapshotInput in = new HashedStream(source);
+        try {
+            return new SnapshotReader(file, in, readHeader(file, begin(file, in)), null, HashCheck.LAST);
+        } catch (IOException | SnapshotException e) {
+            throw closeAfter(e, file, in);
+        }
     }
 
-    /** Like {@link #open} with the hash check, but in one pass: {@link #next} checks the hash at the END chunk. */
+    /** Like {@link #open} with the hash check, but returns at once: {@link #next} checks the hash at the END chunk. */
     public static SnapshotReader stream(Path file) {
+        return openFile(file, HashCheck.LAST);
+    }
+
+    private static SnapshotReader openFile(Path path, HashCheck hashCheck) {
+        String file = path.toString();
+        SnapshotFile in = null;
         try {
-            checkKind(file.toString(), begin(file));
-            byte[] hash = hash(file, false);
-            if (hash == null) {
-                throw withoutHash(file);
+            in = new SnapshotFile(path);
+            byte[] begin = begin(file, in);
+            byte[] hash = in.storedHash();
+            if (hashCheck != HashCheck.NONE) {
+                if (hash == null) {
+                    throw new SnapshotException(file + " is truncated: it does not end with a SHA-256");
+                }
+                in.startHashing();
             }
-            long length = Files.size(file);
-            return inOnePass(file.toString(), new HashedFile(Files.newInputStream(file), length), hash);
+            if (hashCheck == HashCheck.FIRST) {
+                checkHash(file, in.digest(), hash);
+            }
+            return new SnapshotReader(file, in, readHeader(file, begin), hash, hashCheck);
         } catch (NoSuchFileException e) {
             throw new SnapshotException(file + " does not exist", e);
-        } catch (IOException e) {
-            throw unreadable(file.toString(), e);
+        } catch (IOException | SnapshotException e) {
+            throw closeAfter(e, file, in);
         }
     }
 
-    private static SnapshotReader inOnePass(String file, HashedInput in, byte[] hash) {
-        try {
-            byte[] begin = in.readNBytes(SnapshotDescriptor.HEADER_LENGTH);
-            checkKind(file, begin);
-            return new SnapshotReader(file, in, readHeader(file, begin), hash, in);
-        } catch (IOException | SnapshotException e) {
-            CloseHelper.close(e::addSuppressed, in);
-            throw e instanceof IOException cause ? unreadable(file, cause) : (SnapshotException) e;
-        }
+    private static SnapshotException closeAfter(Exception failure, String file, SnapshotInput in) {
+        CloseHelper.close(failure::addSuppressed, in);
+        return failure instanceof IOException cause ? unreadable(file, cause) : (SnapshotException) failure;
     }
 
     private static SnapshotHeader readHeader(String file, byte[] begin) {
@@ -125,10 +127,14 @@ public final class SnapshotReader implements AutoCloseable {
                 + header.entryCount() + "]";
     }
 
-    private static byte[] begin(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(SnapshotDescriptor.HEADER_LENGTH);
-        }
+    /** The header's bytes, or as many as there are. */
+    private static byte[] begin(String file, SnapshotInput in) throws IOException {
+        byte[] header = new byte[SnapshotDescriptor.HEADER_LENGTH];
+        ByteBuffer target = ByteBuffer.wrap(header);
+        in.read(target);
+        byte[] begin = Arrays.copyOf(header, target.position());
+        checkKind(file, begin);
+        return begin;
     }
 
     private static void checkKind(String file, byte[] begin) {
@@ -144,45 +150,12 @@ public final class SnapshotReader implements AutoCloseable {
                         : " is not a Stele snapshot"));
     }
 
-    /** The hash at the end of the file; null if it has none and none is required. */
-    private static byte[] hash(Path file, boolean checks) throws IOException {
-        long length = Files.size(file);
-        if (length % SnapshotDescriptor.BLOCK_LENGTH != SnapshotDescriptor.HASH_LENGTH) {
-            if (checks) {
-                throw withoutHash(file);
-            }
-            return null;
+    private static void checkHash(String file, byte[] found, byte[] expected) {
+        if (!Arrays.equals(found, expected)) {
+            throw new SnapshotException(file + " is damaged: its SHA-256 is "
+                    + HexFormat.of().formatHex(found, 0, Integer.BYTES) + "..., expected "
+                    + HexFormat.of().formatHex(expected, 0, Integer.BYTES) + "...");
         }
-        MessageDigest digest = SnapshotWriter.sha256();
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] copy = new byte[COPY_LENGTH];
-            long left = length - SnapshotDescriptor.HASH_LENGTH;
-            while (checks && left > 0) {
-                int read = in.readNBytes(copy, 0, (int) Math.min(left, copy.length));
-                if (read == 0) {
-                    throw new EOFException();
-                }
-                digest.update(copy, 0, read);
-                left -= read;
-            }
-            in.skipNBytes(left);
-            byte[] expected = in.readNBytes(SnapshotDescriptor.HASH_LENGTH);
-            byte[] found = digest.digest();
-            if (checks && !Arrays.equals(expected, found)) {
-                throw wrongHash(file.toString(), found, expected);
-            }
-            return expected;
-        }
-    }
-
-    private static SnapshotException withoutHash(Path file) {
-        return new SnapshotException(file + " is truncated: it does not end with a SHA-256");
-    }
-
-    private static SnapshotException wrongHash(String file, byte[] found, byte[] expected) {
-        return new SnapshotException(file + " is damaged: its SHA-256 is "
-                + HexFormat.of().formatHex(found, 0, Integer.BYTES) + "..., expected "
-                + HexFormat.of().formatHex(expected, 0, Integer.BYTES) + "...");
     }
 
     private static SnapshotException unreadable(String file, IOException e) {
@@ -202,13 +175,9 @@ public final class SnapshotReader implements AutoCloseable {
     /** Reads the next chunk. Returns false at the END chunk. */
     public boolean next() {
         try {
-            byte[] head = in.readNBytes(SnapshotDescriptor.CHUNK_HEADER_LENGTH);
-            if (head.length < SnapshotDescriptor.CHUNK_HEADER_LENGTH) {
-                throw new EOFException();
-            }
-            UnsafeBuffer headBuffer = new UnsafeBuffer(head);
-            chunkType = SnapshotDescriptor.chunkType(headBuffer, 0);
-            chunkLength = SnapshotDescriptor.chunkLength(headBuffer, 0);
+            readFully(chunkBytes.clear().limit(SnapshotDescriptor.CHUNK_HEADER_LENGTH));
+            chunkType = SnapshotDescriptor.chunkType(chunk, 0);
+            chunkLength = SnapshotDescriptor.chunkLength(chunk, 0);
             if (chunkType < SnapshotDescriptor.ENTRIES
                     || chunkType > SnapshotDescriptor.END
                     || chunkLength < 0
@@ -217,10 +186,11 @@ public final class SnapshotReader implements AutoCloseable {
             }
             int whole = SnapshotDescriptor.CHUNK_HEADER_LENGTH + chunkLength;
             if (chunk.capacity() < whole) {
-                chunk = new UnsafeBuffer(new byte[whole + Math.min(whole, COPY_LENGTH)]);
+                chunkBytes =
+                        in.allocate(whole + Math.min(whole, SPARE_LENGTH_MAX)).put(chunkBytes.flip());
+                chunk.wrap(chunkBytes);
             }
-            chunk.putBytes(0, head);
-            in.readFully(chunk.byteArray(), SnapshotDescriptor.CHUNK_HEADER_LENGTH, chunkLength);
+            readFully(chunkBytes.limit(whole));
         } catch (IOException e) {
             throw unreadable(file, e);
         }
@@ -228,22 +198,31 @@ public final class SnapshotReader implements AutoCloseable {
             throw damaged();
         }
         position += SnapshotDescriptor.CHUNK_HEADER_LENGTH + chunkLength;
-        if (chunkType == SnapshotDescriptor.END && running != null) {
+        if (chunkType == SnapshotDescriptor.END && hashCheck == HashCheck.LAST) {
             checkRunningHash();
         }
         return chunkType != SnapshotDescriptor.END;
     }
 
+    private void readFully(ByteBuffer target) throws IOException {
+        in.read(target);
+        if (target.hasRemaining()) {
+            throw new EOFException();
+        }
+    }
+
     private void checkRunningHash() {
         try {
-            in.readFully(new byte[(int) (-position & (SnapshotDescriptor.BLOCK_LENGTH - 1))]);
-            byte[] found = running.digest();
+            readFully(ByteBuffer.allocate((int) (-position & (SnapshotDescriptor.BLOCK_LENGTH - 1))));
+            byte[] found = in.digest();
             byte[] expected = new byte[SnapshotDescriptor.HASH_LENGTH];
-            in.readFully(expected);
-            if (hash != null && !Arrays.equals(hash, found)) {
-                throw wrongHash(file, found, hash);
+            readFully(ByteBuffer.wrap(expected));
+            if (hash != null) {
+                checkHash(file, found, hash);
             }
-            if (!Arrays.equals(expected, found) || in.read() >= 0) {
+            ByteBuffer surplus = ByteBuffer.allocate(1);
+            in.read(surplus);
+            if (!Arrays.equals(expected, found) || surplus.position() > 0) {
                 throw new SnapshotException(file + " is damaged: it does not end with its SHA-256");
             }
         } catch (IOException e) {

@@ -20,7 +20,7 @@ final class SnapshotReaderTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(ints = {100, 523_000, 523_700, 524_000, 6_000_000})
+    @ValueSource(ints = {100, 523_000, 523_700, 524_000, 4_193_000, 4_193_700, 4_194_000, 6_000_000})
     void shouldCheckTheHashInOnePass(int length) throws IOException {
         byte[] good = snapshot(length);
         Path file = Files.write(directory.resolve("snapshot"), good);
