@@ -295,7 +295,7 @@ final class DiskStoredFile implements StoredFile {
         }
         synchronized (looking) {
             if (looked == null) {
-                looked = ByteBuffer.allocateDirect(CHUNK_LENGTH);
+                looked = ReadBuffers.allocate(CHUNK_LENGTH);
             }
             try {
                 int read = 1;

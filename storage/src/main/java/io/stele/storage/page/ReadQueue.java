@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import io.stele.storage.file.ReadBuffers;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -156,7 +157,7 @@ final class ReadQueue {
 
     private void start(Read read, boolean asBulk) {
         if (discarded == null) {
-            discarded = ByteBuffer.allocateDirect(READ_BYTES_MAX);
+            discarded = ReadBuffers.allocate(READ_BYTES_MAX);
         }
         read.isStarted = true;
         read.runsAsBulk = asBulk;
