@@ -5,13 +5,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The threads of a store that a command fills, outside a node. One grows the file and writes the values, and one syncs
  * them, so that the disk works while the caller computes. The caller closes this, and then writes a checkpoint.
  */
 public final class BulkLoad implements AutoCloseable {
-    private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** The writer thread polls: a wake-up would move it to the caller's processor, and interrupt the caller. */
+    private static final long WRITE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final long SYNC_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A sync covers a multiple of the first of these, which is longer than a folio, and at most the second. */
     private static final int SYNC_BYTES_MIN = 16 << 20;
@@ -29,22 +33,21 @@ public final class BulkLoad implements AutoCloseable {
         CompletableFuture<Void> written = new CompletableFuture<>();
         CompletableFuture<Void> synced = new CompletableFuture<>();
         ended = CompletableFuture.allOf(written, synced);
-        Thread writer = start("stele-writer", this::write, written);
-        start("stele-checkpoint", this::sync, synced);
-        store.useWriterThread(() -> LockSupport.unpark(writer));
+        store.useWriterThread(() -> {});
+        start("stele-writer", () -> repeat(this::write, WRITE_POLL_NS), written);
+        start("stele-checkpoint", () -> repeat(this::sync, SYNC_POLL_NS), synced);
     }
 
-    private Thread start(String name, BooleanSupplier step, CompletableFuture<Void> result) {
-        Thread thread = new Thread(() -> result.completeAsync(() -> repeat(step), Runnable::run), name);
+    private static void start(String name, Supplier<Void> work, CompletableFuture<Void> result) {
+        Thread thread = new Thread(() -> result.completeAsync(work, Runnable::run), name);
         thread.setDaemon(true);
         thread.start();
-        return thread;
     }
 
-    private Void repeat(BooleanSupplier step) {
+    private Void repeat(BooleanSupplier step, long pollNs) {
         while (!isClosed) {
             if (!step.getAsBoolean()) {
-                LockSupport.parkNanos(SLEEP_NS);
+                LockSupport.parkNanos(pollNs);
             }
         }
         return null;
@@ -55,10 +58,12 @@ public final class BulkLoad implements AutoCloseable {
         return store.writeValues() || hasGrown;
     }
 
+    /** Leaves out the pages of keys, which precede the values. They are still read, and clean ones may be evicted. */
     private boolean sync() {
-        long end = store.valueWriter().queue().writtenEnd() & -SYNC_BYTES_MIN;
-        long start = syncedEnd;
-        int length = (int) Math.min(SYNC_BYTES_MAX, Math.min(end, store.fileLength()) - start);
+        WriteQueue values = store.valueWriter().queue();
+        long end = Math.min(values.writtenEnd() & -SYNC_BYTES_MIN, store.fileLength());
+        long start = Math.min(end, Math.max(syncedEnd, values.writtenStart()));
+        int length = (int) Math.min(SYNC_BYTES_MAX, end - start);
         if (length > 0) {
             store.file().syncRange(start, length);
             syncedEnd = start + length;

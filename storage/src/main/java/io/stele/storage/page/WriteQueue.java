@@ -31,6 +31,7 @@ final class WriteQueue {
     private boolean isClosed;
     private volatile long addedCount;
     private volatile long writtenCount;
+    private volatile long writtenStart = Long.MAX_VALUE;
     private volatile long writtenEnd;
     private volatile StorageException failure;
 
@@ -50,6 +51,11 @@ final class WriteQueue {
 
     long writtenCount() {
         return writtenCount;
+    }
+
+    /** The lowest file position that has been written. */
+    long writtenStart() {
+        return writtenStart;
     }
 
     /** The highest file position that a write has reached. */
@@ -199,6 +205,7 @@ final class WriteQueue {
                 boolean isDamage = e.kind() == StorageException.Kind.IO && !file.isReadableAt(position, length);
                 throw isDamage ? unreadable(position, e) : e;
             }
+            writtenStart = Math.min(writtenStart, position);
             writtenEnd = Math.max(writtenEnd, position + length);
         }
         writtenCount = write + 1;
