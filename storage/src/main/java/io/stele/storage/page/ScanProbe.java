@@ -7,11 +7,19 @@ final class ScanProbe {
     /** Bounds the time of a probe over short entries. */
     private static final int LEAD_ENTRIES = 8192;
 
+    /** Adjacent extents are probed with one system call, up to about this length. */
+    private static final int JOINED_BYTES_MAX = 128 * 1024;
+
     private final Pages pages;
     private final TreeRoot[] trees;
     private final Cursor[] cursors;
     private final CacheProbe probe;
     private final Fetch fetch = new Fetch();
+
+    /** The adjacent extents that have been seen and not yet probed. */
+    private long joinedStart;
+
+    private long joinedEnd;
 
     ScanProbe(Pages pages, TreeRoot[] trees) {
         this.pages = pages;
@@ -21,7 +29,10 @@ final class ScanProbe {
     }
 
     boolean isReady(int treeId, Cursor scan, int bytes, int entries) {
-        return probe.run(fetch, () -> walk(treeId, scan, bytes, entries));
+        return probe.run(fetch, () -> {
+            probe.attempt(() -> walk(treeId, scan, bytes, entries));
+            fetchJoined();
+        });
     }
 
     private void walk(int firstTreeId, Cursor scan, int bytes, int entries) {
@@ -35,15 +46,40 @@ final class ScanProbe {
             Slice key = treeId == firstTreeId && scan != null ? scan.key() : null;
             boolean on = key == null ? ahead.first() : ahead.seek(key.buffer(), key.offset(), key.length());
             for (; on; on = ahead.next()) {
+                boolean isNeeded = seenBytes < bytes && seenCount < entries;
+                if (!isNeeded && !probe.hasMissed()) {
+                    fetchJoined();
+                }
                 boolean goesOn = probe.hasMissed()
                         ? seenBytes < LEAD_BYTES && seenCount < LEAD_ENTRIES && !probe.isFull()
-                        : seenBytes < bytes && seenCount < entries;
+                        : isNeeded;
                 if (!goesOn) {
                     return;
                 }
-                seenBytes += ahead.key().length() + ahead.fetchValue();
+                seenBytes += ahead.key().length() + (ahead.isExtent() ? join(ahead) : ahead.fetchValue());
                 seenCount++;
             }
         }
+    }
+
+    /** Returns the extent's length. */
+    private int join(Cursor extent) {
+        int length = extent.valueLength();
+        long position = extent.extentPosition();
+        long gap = position - joinedEnd;
+        if (joinedEnd == 0 || gap < 0 || gap >= pages.blockBytes() || position - joinedStart >= JOINED_BYTES_MAX) {
+            fetchJoined();
+            joinedStart = position;
+        }
+        joinedEnd = position + length;
+        return length;
+    }
+
+    private void fetchJoined() {
+        int length = (int) (joinedEnd - joinedStart);
+        long start = joinedStart;
+        joinedStart = 0;
+        joinedEnd = 0;
+        pages.fetchValue(start, length, false);
     }
 }

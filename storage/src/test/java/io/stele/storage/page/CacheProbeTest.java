@@ -148,6 +148,34 @@ final class CacheProbeTest {
     }
 
     @Test
+    void shouldScanScatteredValuesOfAPartlyCachedViewWithoutWaiting() {
+        for (int i = KEYS - 1; i >= 0; i -= 7) {
+            tree.put(key(i), 0, Integer.BYTES, new UnsafeBuffer(new byte[VALUE_BYTES]), 0, VALUE_BYTES, false);
+        }
+        store.checkpoint();
+        evict();
+        Fetch fetch = new Fetch();
+        for (int i = 0; i < KEYS; i++) {
+            int number = i;
+            if (i % 50 != 48) {
+                await(() -> get(fetch, number));
+            }
+        }
+
+        try (ReadView view = store.pin()) {
+            Cursor scan = view.scan(1);
+            scan.first();
+            for (int i = 0; i < KEYS; i++, scan.next()) {
+                if (i % 10 == 0) {
+                    await(() -> view.isReadyToScan(1, scan, Integer.MAX_VALUE, 10));
+                }
+                assertEquals(VALUE_BYTES, scan.value().length());
+            }
+        }
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
     void shouldScanAViewWithFewReadsAndWithoutWaiting() {
         int count = 0;
         try (ReadView view = store.pin()) {
