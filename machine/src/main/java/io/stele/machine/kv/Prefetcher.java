@@ -45,6 +45,7 @@ public final class Prefetcher {
 
     private int rowCount;
     private long valueBytes;
+    private long lastLeafGeneration;
 
     Prefetcher(PageStore store, KeySpace space) {
         this.space = space;
@@ -146,9 +147,16 @@ public final class Prefetcher {
         return !isExhausted() && range.isBeforeEnd(key.buffer(), key.offset(), key.length());
     }
 
+    /** Every write appends to this leaf, so one lookup serves many writes. */
+    private void lastRevisionLeaf() {
+        if (lastLeafGeneration != probe.generation() && probe.attempt(revisions::last)) {
+            lastLeafGeneration = probe.generation();
+        }
+    }
+
     /** What a put reads. {@code lease} is the key's new lease, or null if it keeps the old one. */
     void put(DirectBuffer key, int offset, int length, Long lease, boolean readsValue) {
-        probe.attempt(revisions::last);
+        lastRevisionLeaf();
         KeyRecord older = record;
         long oldLease = 0;
         if (space.keys.get(key, offset, length, slice)) {
@@ -170,7 +178,7 @@ public final class Prefetcher {
 
     /** What the deletion of a key reads, as one of about {@code neighbourCount} in its leaf. */
     public void deletion(DirectBuffer key, int offset, int length, boolean readsValue, int neighbourCount) {
-        probe.attempt(revisions::last);
+        lastRevisionLeaf();
         probe.attempt(() -> space.tombstones.get(key, offset, length, null));
         probe.attempt(() -> space.observer().fetchChange(probe, key, offset, length, null));
         if (space.keys.fetchForRemoval(key, offset, length, neighbourCount)) {

@@ -53,6 +53,11 @@ public final class CacheProbe {
         return !cache.isCold() && cache.sample();
     }
 
+    /** A positive number. A page that a probe has found cached counts as cached until it changes. */
+    public long generation() {
+        return cache.generation();
+    }
+
     /** Returns true if the operation should run now, and false if it should wait for {@code fetch}. */
     public boolean run(Fetch fetch, Runnable lookups) {
         if (fetch.isWaiting()) {

@@ -17,6 +17,10 @@ public final class PageCachePolicy {
     static final int HITS_UNTIL_WARM = 20_000;
 
     private static final long SAMPLE_INTERVAL_NS = 1_000_000;
+
+    /** A cold store's probes find its misses. */
+    private static final long COLD_SAMPLE_INTERVAL_NS = 10_000_000;
+
     private static final long REPORTED_COLD_NS = 1_000_000_000;
     private static final long GENERATION_NS = 50_000_000;
     private static final int CACHED_PAGES_MAX = 1024;
@@ -68,7 +72,7 @@ public final class PageCachePolicy {
             generationNs = nowNs;
             generation++;
         }
-        if (Math.abs(nowNs - sampledNs) >= SAMPLE_INTERVAL_NS) {
+        if (Math.abs(nowNs - sampledNs) >= (isCold() ? COLD_SAMPLE_INTERVAL_NS : SAMPLE_INTERVAL_NS)) {
             sampledNs = nowNs;
             sample();
         }
@@ -132,6 +136,10 @@ public final class PageCachePolicy {
 
     private void markAllUntouched() {
         untouched.set(0, file.stepCount() * file.stepBlocks());
+    }
+
+    long generation() {
+        return generation;
     }
 
     /** Whether {@link #onCached} was called for the page lately, and the node has not waited for the disk since. */
