@@ -158,19 +158,19 @@ public final class StateDigest {
     public static void hashBoth(long seed, DirectBuffer value, int offset, int length, long[] into) {
         long first = fold(SEED_VALUE ^ length, FACTOR_C);
         long second = fold(seed ^ length, FACTOR_C);
-        int at = offset;
-        int end = offset + length;
+        int stepCount = length / (2 * Long.BYTES);
+        int tail = offset + stepCount * 2 * Long.BYTES;
         value.boundsCheck(offset, length); // once: a check for each word would take a third of the time
         byte[] array = value.byteArray();
-        long address = value.addressOffset();
-        for (; end - at >= 2 * Long.BYTES; at += 2 * Long.BYTES) {
-            long low = word(array, address + at);
-            long high = word(array, address + at + Long.BYTES);
+        long address = value.addressOffset() + offset;
+        for (int i = 0; i < stepCount; i++, address += 2 * Long.BYTES) { // a counted loop, which the JIT unrolls
+            long low = word(array, address);
+            long high = word(array, address + Long.BYTES);
             first = step(first, low, high);
             second = step(second, low, high);
         }
-        into[0] = hashFrom(first, value, at, end);
-        into[1] = hashFrom(second, value, at, end);
+        into[0] = hashFrom(first, value, tail, offset + length);
+        into[1] = hashFrom(second, value, tail, offset + length);
     }
 
     private static long word(byte[] array, long address) {
