@@ -39,6 +39,7 @@ public final class ReceivedState {
     private final LeaseRecord lease = new LeaseRecord();
     private final RevisionView content = new RevisionView();
     private final VersionSummary summary = new VersionSummary();
+    private final ExpectedVersions expected = new ExpectedVersions();
     private long keyCount;
     private long keysWithValue;
     private long leaseCount;
@@ -82,6 +83,9 @@ public final class ReceivedState {
     private void onKey(DirectBuffer buffer, int keyAt, int keyLength) {
         KeyDescriptor.decode(value, record);
         digest.addKey(buffer, keyAt, keyLength, record);
+        long hash = ExpectedVersions.hash(
+                buffer, keyAt, keyLength, record.createRevision, record.version, record.lease, record.valueHash);
+        expected.add(record.modRevision, record.modSubRevision, hash);
         keyCount++;
     }
 
@@ -89,20 +93,38 @@ public final class ReceivedState {
         check(keyLength == RevisionDescriptor.KEY_LENGTH, "a version's key");
         content.slice.wrap(value.buffer(), value.offset(), value.length());
         content.wrap();
-        if (content.isTombstone()
-                || content.keyLength() == 0
-                || !keys.get(content.buffer(), content.keyOffset(), content.keyLength(), found)) {
+        if (content.isTombstone() || content.keyLength() == 0) {
             return;
         }
+        long main = RevisionDescriptor.main(buffer, keyAt);
+        int sub = RevisionDescriptor.sub(buffer, keyAt);
+        if ((expected.contains(main, sub) && expected.hashAt(main) == contentHash()) || matchesItsKey(main, sub)) {
+            keysWithValue++;
+        }
+    }
+
+    private long contentHash() {
+        return ExpectedVersions.hash(
+                content.buffer(),
+                content.keyOffset(),
+                content.keyLength(),
+                content.createRevision(),
+                content.version(),
+                content.lease(),
+                summary.valueHash(content));
+    }
+
+    private boolean matchesItsKey(long main, int sub) {
+        if (!keys.get(content.buffer(), content.keyOffset(), content.keyLength(), found)) {
+            return false;
+        }
         KeyDescriptor.decode(found, record);
-        if (record.modRevision == RevisionDescriptor.main(buffer, keyAt)
-                && record.modSubRevision == RevisionDescriptor.sub(buffer, keyAt)
+        return record.modRevision == main
+                && record.modSubRevision == sub
                 && record.createRevision == content.createRevision()
                 && record.version == content.version()
                 && record.lease == content.lease()
-                && record.valueHash == summary.valueHash(content)) {
-            keysWithValue++;
-        }
+                && record.valueHash == summary.valueHash(content);
     }
 
     private void onLease(DirectBuffer buffer, int keyAt, int keyLength) {
