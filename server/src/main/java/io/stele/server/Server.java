@@ -332,7 +332,8 @@ public final class Server implements AutoCloseable {
             NodeStatus status;
             do {
                 warmUp.poll();
-                LockSupport.parkNanos(READY_POLL_NS);
+                // Catching up may take minutes, and each wake-up interrupts it.
+                LockSupport.parkNanos(listeners.listensEarly() ? READY_POLL_NS : WARM_UP_POLL_NS);
                 status = server.node.status();
             } while (!status.ready() && !server.isRemoved() && !status.duplicate() && !failed);
             if (!status.ready() || status.duplicate()) {

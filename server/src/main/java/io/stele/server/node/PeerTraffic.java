@@ -45,7 +45,7 @@ final class PeerTraffic implements PeerHandler {
     private static final int FRAMES_PER_CYCLE = 64;
 
     /** While a snapshot arrives: several chunks, which then share a duty cycle and an acknowledgement. */
-    private static final int SNAPSHOT_FRAMES_PER_CYCLE = 384;
+    private static final int SNAPSHOT_FRAMES_PER_CYCLE = 768;
 
     private static final int MALFORMED_PER_WARNING = 1000;
     private static final long UNKNOWN_PEER_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);

@@ -13,6 +13,7 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.SnapshotChunkEncoder;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -83,8 +84,11 @@ final class SnapshotSender {
     private final SnapshotWindow window = new SnapshotWindow();
     private final SnapshotTransfers.Transfer progress;
 
-    /** A ring of reusable chunks that are not acknowledged yet, by sequence modulo length. */
+    /** A ring of the chunks that are not acknowledged yet, by sequence modulo length. */
     private final Chunk[] chunks = new Chunk[UNACKNOWLEDGED_MAX];
+
+    /** Acknowledged chunks. The newest is used first, because it is in the processor's cache. */
+    private final ArrayDeque<Chunk> spare = new ArrayDeque<>();
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SnapshotChunkEncoder encoder = new SnapshotChunkEncoder();
@@ -147,10 +151,7 @@ final class SnapshotSender {
         if (outcome != Outcome.IN_PROGRESS) {
             return 1;
         }
-        if (!raft.isLeader()
-                || raft.term() != raftTerm
-                || nowNs - heardNs >= GIVE_UP_NS
-                || state.machine().members().member(memberId) == null) {
+        if (!raft.isLeader() || raft.term() != raftTerm || nowNs - heardNs >= GIVE_UP_NS || !isMember()) {
             outcome = Outcome.FAILED;
             return 1;
         }
@@ -173,6 +174,10 @@ final class SnapshotSender {
             cost += chunk(nextToSend - 1).cost;
         }
         return sent;
+    }
+
+    private boolean isMember() {
+        return state.machine().members().membership().contains(memberId);
     }
 
     private boolean hasChunk() {
@@ -215,11 +220,8 @@ final class SnapshotSender {
     }
 
     private void make() {
-        int slot = (int) (nextSequence % UNACKNOWLEDGED_MAX);
-        if (chunks[slot] == null) {
-            chunks[slot] = new Chunk();
-        }
-        Chunk chunk = chunks[slot];
+        Chunk chunk = spare.isEmpty() ? new Chunk() : spare.pop();
+        chunks[(int) (nextSequence % UNACKNOWLEDGED_MAX)] = chunk;
         int at = DATA_OFFSET;
         int count = 0;
         int bytes = chunkBytes();
@@ -279,6 +281,7 @@ final class SnapshotSender {
             window.onAcknowledged(chunk.cost, nowNs - chunk.sentNs);
             progress.add(chunk.length - DATA_OFFSET);
             chunk.release();
+            spare.push(chunk);
         }
         nextToSend = Math.max(nextToSend, firstUnacknowledged);
     }
