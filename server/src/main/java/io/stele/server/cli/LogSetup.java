@@ -3,12 +3,12 @@ package io.stele.server.cli;
 import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ConfigException;
@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
 
 /** Logging, on standard error at first, configured without files; logback finds this class by its service entry. */
 public final class LogSetup extends ContextAwareBase implements Configurator {
-    private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %msg%n%ex{short}";
-
     /** Lines queued for a slow log consumer; more are dropped. */
     private static final int WAITING_MAX = 4096;
 
@@ -160,9 +158,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
     }
 
-    private static PatternLayoutEncoder lines() {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-        encoder.setPattern(PATTERN);
+    private static Encoder<ILoggingEvent> lines() {
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setLayout(new ConsoleLogLayout());
         return encoder;
     }
 
