@@ -8,11 +8,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Base64;
+import java.util.regex.Pattern;
 
-/**
- * Sends one hand-encoded request of each kind that loads many classes, over gRPC and HTTP. If the server lacks these
- * protocols, it just closes the connections.
- */
+/** Sends one hand-encoded request of each kind that loads many classes, over gRPC and HTTP. */
 final class FirstRequests {
     private static final int TIMEOUT_MS = 10_000;
     private static final int FRAME_DATA = 0;
@@ -36,10 +35,32 @@ final class FirstRequests {
         http(port, "GET /health HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
         http(port, "GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
         http(port, "GET /ui/data HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
-        http(
+        post(port, "/v3/kv/range", "{\"key\":\"aw==\"}");
+    }
+
+    /** The snapshot of a store so small that no chunk of the response splits a message. */
+    static byte[] snapshot(int port) throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        Pattern.compile("\"blob\": ?\"([^\"]*)")
+                .matcher(post(port, "/v3/maintenance/snapshot", "{}"))
+                .results()
+                .forEach(blob -> file.writeBytes(Base64.getDecoder().decode(blob.group(1))));
+        return file.toByteArray();
+    }
+
+    static void addLearner(int port, String peerUrl) throws IOException {
+        post(port, "/v3/cluster/member/add", "{\"isLearner\":true,\"peerURLs\":[\"" + peerUrl + "\"]}");
+    }
+
+    private static String post(int port, String path, String body) throws IOException {
+        String response = http(
                 port,
-                "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 14\r\n\r\n"
-                        + "{\"key\":\"aw==\"}");
+                "POST " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: " + body.length()
+                        + "\r\n\r\n" + body);
+        if (!response.startsWith("HTTP/1.1 200")) {
+            throw new IOException(path + " failed: " + response);
+        }
+        return response;
     }
 
     private static Socket open(int port) throws IOException {
@@ -48,10 +69,10 @@ final class FirstRequests {
         return socket;
     }
 
-    private static void http(int port, String request) throws IOException {
+    private static String http(int port, String request) throws IOException {
         try (Socket socket = open(port)) {
             socket.getOutputStream().write(request.getBytes(US_ASCII));
-            socket.getInputStream().readAllBytes();
+            return new String(socket.getInputStream().readAllBytes(), US_ASCII);
         }
     }
 

@@ -128,7 +128,7 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Only the parts that these arguments can use: picocli takes about a millisecond to read each flag. */
-    private static CommandLine commandLine(List<String> args) {
+    static CommandLine commandLine(List<String> args) {
         CommandLine commandLine;
         if (Subcommands.isFirst(args)) {
             commandLine = new CommandLine(CommandLine.Model.CommandSpec.create().name("stele"));
@@ -240,8 +240,20 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ServerConfig config = options.toConfig();
         long warmUpTimeoutNs = options.warmUpTimeoutNs();
+        ServerConfig config = configure();
+        CountDownLatch ended = new CountDownLatch(1);
+        try {
+            return serve(config, warmUpTimeoutNs, ended);
+        } finally {
+            LogSetup.close();
+            ended.countDown();
+        }
+    }
+
+    /** Applies the flags that concern the whole process, logs the start, and returns the member's configuration. */
+    ServerConfig configure() {
+        ServerConfig config = options.toConfig();
         List<String> ignored = EtcdFlags.ignored(command.commandLine().getParseResult());
         logOptions.apply();
         LogSetup.level(config.logLevel());
@@ -258,13 +270,7 @@ public final class Main implements Callable<Integer> {
         for (String variable : EtcdFlags.unrecognized(System.getenv(), command)) {
             LOG.warn("ignoring the unrecognized environment variable {}", variable);
         }
-        CountDownLatch ended = new CountDownLatch(1);
-        try {
-            return serve(config, warmUpTimeoutNs, ended);
-        } finally {
-            LogSetup.close();
-            ended.countDown();
-        }
+        return config;
     }
 
     /** Before the member waits for its cluster, so that the log of one that never gets ready has it too. */
