@@ -48,8 +48,8 @@ import java.util.concurrent.CompletableFuture;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // an embedded channel completes its writes at once
 final class WarmUp {
-    /** Enough for the code that all calls share to reach the first JIT threshold of 200 invocations. */
-    static final int ROUNDS = 80;
+    /** The second round finds its headers in the HPACK table, as most calls do. */
+    static final int ROUNDS = 2;
 
     private static final int BUDGET_BYTES = 1 << 20;
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
