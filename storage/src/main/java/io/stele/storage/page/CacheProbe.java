@@ -53,7 +53,7 @@ public final class CacheProbe {
         return !cache.isCold() && cache.sample();
     }
 
-    /** A positive number. A page that a probe has found cached counts as cached until it changes. */
+    /** A positive number. A page that a probe has found cached counts as cached until this number changes. */
     public long generation() {
         return cache.generation();
     }
