@@ -37,6 +37,9 @@ public interface ClientView {
      * For recipes that must delete their keys before the connections close. If {@link SteleClient#close} is called
      * before {@code finished} completes, it runs {@code stop} on a background thread, perhaps more than once, and
      * serves requests for up to two more seconds while it waits for {@code finished}.
+     *
+     * <p>The client may not wait for work that registers after the close has begun. So a recipe registers first, and
+     * then acquires nothing if {@link #isClosed} is true.
      */
     default void beforeClose(Runnable stop, CompletableFuture<?> finished) {
         lease().owner().releases.add(stop, finished);

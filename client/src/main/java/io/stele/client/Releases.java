@@ -1,9 +1,11 @@
 package io.stele.client;
 
 import io.stele.client.internal.Background;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -15,7 +17,9 @@ final class Releases {
 
     private record Work(Runnable stop, CompletableFuture<?> finished) {}
 
-    private final Set<Work> pending = ConcurrentHashMap.newKeySet();
+    /** Not a concurrent set, which can appear empty while one piece of work succeeds another. */
+    private final Set<Work> pending = Collections.synchronizedSet(new HashSet<>());
+
     private volatile boolean isClosing;
 
     void add(Runnable stop, CompletableFuture<?> finished) {
@@ -34,7 +38,7 @@ final class Releases {
     /** Stops all work, and waits for it and for the work that it adds while that is worthwhile. */
     void close(BooleanSupplier isWorthWaiting) {
         isClosing = true;
-        pending.forEach(work -> Background.EXECUTOR.execute(work.stop));
+        List.copyOf(pending).forEach(work -> Background.EXECUTOR.execute(work.stop));
         long deadlineNs = System.nanoTime() + WAIT_NS;
         while (!pending.isEmpty() && deadlineNs - System.nanoTime() > 0 && isWorthWaiting.getAsBoolean()) {
             LockSupport.parkNanos(POLL_NS);

@@ -2,6 +2,8 @@ package io.stele.testkit;
 
 import static io.stele.testkit.Conditions.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -134,6 +137,34 @@ final class ClosingRecipesTest {
                 0,
                 sockets().stream().filter(socket -> !sockets.contains(socket)).count(),
                 "sockets");
+    }
+
+    @Test
+    void shouldAcquireNothingOnceTheClientIsClosing(EmbeddedStele stele) {
+        try (SteleClient admin = stele.connect()) {
+            new WorkQueue(admin, "queue").put(VALUE).join();
+            SteleClient client = stele.connect();
+            LeaseSession session = LeaseSession.open(client, TTL.toSeconds()).join();
+            long index = admin.maintenance().status().join().raftIndex();
+            CompletableFuture<Void> closing = new CompletableFuture<>();
+            CompletableFuture<List<CompletableFuture<?>>> late = closing.thenApply(now -> List.of(
+                    LeaseSession.open(client, TTL.toSeconds()),
+                    new DistributedSemaphore(client, "name", 1, TTL).acquire(),
+                    new Mutex(session, "name").lock(),
+                    new WorkQueue(client, "queue").take()));
+            client.beforeClose(() -> closing.complete(null), late);
+
+            client.close();
+
+            for (CompletableFuture<?> attempt : late.join()) {
+                assertInstanceOf(
+                        SteleException.class,
+                        assertThrows(CompletionException.class, attempt::join).getCause());
+            }
+            assertEquals(index, admin.maintenance().status().join().raftIndex());
+            assertEquals(VALUE, new WorkQueue(admin, "queue").take().join());
+            admin.lease().revoke(session.leaseId()).join();
+        }
     }
 
     private static String cycle(EmbeddedStele stele, int seed) throws Exception {

@@ -1,5 +1,6 @@
 package io.stele.client.recipes;
 
+import io.stele.client.ClientView;
 import io.stele.client.Outcome;
 import io.stele.client.SteleException;
 import io.stele.transport.codec.ErrorCode;
@@ -36,6 +37,13 @@ final class Failures {
 
     static boolean isOutcomeUnknown(Throwable failure) {
         return cause(failure) instanceof SteleException e && e.isOutcomeUnknown();
+    }
+
+    /** Precedes each request that acquires something: see {@link ClientView#beforeClose}. */
+    static void requireOpen(ClientView client) {
+        if (client.isClosed()) {
+            throw clientClosed();
+        }
     }
 
     static SteleException clientClosed() {

@@ -86,8 +86,12 @@ public final class LeaseSession implements AutoCloseable {
     /** Grants a lease with a TTL in seconds and keeps it alive. Cancelling the future revokes the lease. */
     public static CompletableFuture<LeaseSession> open(ClientView client, long ttl) {
         CompletableFuture<LeaseSession> opened = new CompletableFuture<>();
-        CompletableFuture<?> handled = client.lease()
-                .grantAndKeepAlive(ttl, why -> {})
+        CompletableFuture<Void> registered = new CompletableFuture<>();
+        CompletableFuture<?> handled = registered
+                .thenCompose(now -> {
+                    Failures.requireOpen(client);
+                    return client.lease().grantAndKeepAlive(ttl, why -> {});
+                })
                 .whenComplete((kept, failure) -> {
                     if (failure != null) {
                         opened.completeExceptionally(
@@ -102,6 +106,7 @@ public final class LeaseSession implements AutoCloseable {
                     }
                 });
         client.beforeClose(() -> opened.completeExceptionally(Failures.clientClosed()), handled);
+        registered.complete(null);
         return opened;
     }
 

@@ -136,16 +136,20 @@ final class WaitQueue {
             Function<Place, CompletableFuture<T>> turn,
             CompletableFuture<T> result,
             Consumer<Throwable> onFailure) {
+        CompletableFuture<Void> registered = new CompletableFuture<>();
         // The read tells whether a key that exists after a put of unknown outcome is this attempt's.
-        entered = session.hasLeft(key).thenCompose(gone -> client.kv().get(key)).thenCompose(found -> {
-            KeyValue existing = found.first();
-            if (result.isDone()) {
-                throw new CancellationException();
-            }
-            return existing == null
-                    ? enter(session, key, value)
-                    : CompletableFuture.completedFuture(new Place(key, existing.createRevision(), existing));
-        });
+        entered = CompletableFuture.allOf(registered, session.hasLeft(key))
+                .thenCompose(gone -> client.kv().get(key))
+                .thenCompose(found -> {
+                    KeyValue existing = found.first();
+                    if (result.isDone()) {
+                        throw new CancellationException();
+                    }
+                    Failures.requireOpen(client);
+                    return existing == null
+                            ? enter(session, key, value)
+                            : CompletableFuture.completedFuture(new Place(key, existing.createRevision(), existing));
+                });
         CompletableFuture<Void> over = entered.thenCompose(turn)
                 .thenAccept(reached -> {
                     if (!result.complete(reached)) {
@@ -165,6 +169,7 @@ final class WaitQueue {
                 });
         session.attempts(key, result, over);
         var unusedEnd = result.whenComplete((reached, failure) -> stopWaiting());
+        registered.complete(null);
         return over;
     }
 

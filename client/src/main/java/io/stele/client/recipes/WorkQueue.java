@@ -70,12 +70,13 @@ public final class WorkQueue {
         CompletableFuture<Bytes> result = new CompletableFuture<>();
         WaitQueue waits = new WaitQueue(client, prefix);
         var unusedEnd = result.whenComplete((item, failure) -> waits.stopWaiting());
+        CompletableFuture<Taker> registered = new CompletableFuture<>();
         client.beforeClose(
-                waits::stopWaiting,
-                serve(new Taker(waits, result, result::complete)).exceptionally(failure -> {
+                waits::stopWaiting, registered.thenCompose(this::serve).exceptionally(failure -> {
                     result.completeExceptionally(Failures.isCancellation(failure) ? Failures.clientClosed() : failure);
                     return null;
                 }));
+        registered.complete(new Taker(waits, result, result::complete));
         return result;
     }
 
@@ -127,6 +128,7 @@ public final class WorkQueue {
             if (item == null || taker.result.isDone()) {
                 return serve(taker);
             }
+            Failures.requireOpen(client);
             return client.kv()
                     .txn()
                     .when(Compare.modRevision(item.key(), CompareResult.EQUAL, item.modRevision()))
