@@ -95,8 +95,7 @@ public final class Cursor {
         path.guard(leaf).checkEntry(path.indexes[leaf]);
         UnsafeBuffer b = path.buffers[leaf];
         if (extents != null && isExtent()) {
-            int crc = b.getInt(reference() + PageDescriptor.RUN_CRC);
-            return extents.read(extentPosition(), valueLength(), crc, value);
+            return extents.read(b, path.offsets[leaf], path.indexes[leaf], value);
         }
         return ValueReference.read(pages, b, path.offsets[leaf], path.indexes[leaf], value);
     }

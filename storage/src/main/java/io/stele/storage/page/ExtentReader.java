@@ -1,39 +1,79 @@
 package io.stele.storage.page;
 
+import io.stele.storage.file.ReadBuffers;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reads the extents of a frozen tree. Each takes one system call, into a private buffer, and no page fault. */
+/**
+ * Reads the extents of a frozen tree into a private buffer, without page faults. The extents of a leaf that are
+ * adjacent in the file and cached take one read together.
+ */
 final class ExtentReader {
     /** Longer extents are read through the mapping, where the copy would cost more than the page faults. */
-    static final int BUFFER_BYTES = 64 * 1024;
+    private static final int EXTENT_BYTES_MAX = 64 * 1024;
+
+    private static final int BUFFER_BYTES = 128 * 1024;
 
     private final Pages pages;
     private final PageChecksum checksum = new PageChecksum();
-    private final byte[] bytes = new byte[BUFFER_BYTES];
-    private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-    private final ByteBuffer target = ByteBuffer.wrap(bytes);
+    private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    private ByteBuffer target;
 
-    /** The extent that is in the buffer, verified. */
-    private long heldPosition = -1;
+    /** The range of the file that is in the buffer. */
+    private long heldStart;
+
+    private long heldEnd;
 
     ExtentReader(Pages pages) {
         this.pages = pages;
     }
 
-    /** Points at an extent, verified. Valid until the next extent is read. */
-    Slice read(long position, int length, int crc, Slice into) {
-        if (position != heldPosition) {
-            heldPosition = -1;
-            if (length > BUFFER_BYTES) {
-                return pages.readExtent(position, length, crc, false, into);
-            }
-            pages.copyExtent(position, length, target.clear());
-            if (checksum.of(buffer, 0, length) != crc) {
-                throw pages.corrupt((int) (position / pages.blockBytes()), "does not match the checksum of its value");
-            }
-            heldPosition = position;
+    /** Points at the extent of an entry of a verified leaf, and verifies it. Valid until the next extent is read. */
+    Slice read(UnsafeBuffer b, int p, int index, Slice into) {
+        int ref = ValueReference.offset(b, p, index);
+        long position = ValueReference.extentPosition(b, ref, pages.blockBytes());
+        int length = b.getInt(ref + PageDescriptor.RUN_LENGTH);
+        int crc = b.getInt(ref + PageDescriptor.RUN_CRC);
+        if (length <= 0 || length > EXTENT_BYTES_MAX) {
+            return pages.readExtent(position, length, crc, false, into);
         }
-        return into.wrap(buffer, 0, length);
+        if (position < heldStart || position + length > heldEnd) {
+            int joined = joinedLength(b, p, index, position, length);
+            fill(position, joined > length && pages.isCached(position, joined) ? joined : length);
+        }
+        int offset = (int) (position - heldStart);
+        if (checksum.of(buffer, offset, length) != crc) {
+            throw pages.corrupt((int) (position / pages.blockBytes()), "does not match the checksum of its value");
+        }
+        return into.wrap(buffer, offset, length);
+    }
+
+    /** The length of an extent with those that follow it in the leaf and in its region, as far as the buffer goes. */
+    private int joinedLength(UnsafeBuffer b, int p, int index, long start, int length) {
+        long limit = start + Math.min(BUFFER_BYTES, pages.regionBytes() - start % pages.regionBytes());
+        long end = start + length;
+        for (int i = index + 1, count = Page.count(b, p); i < count; i++) {
+            if (Page.isExtent(b, p, i)) {
+                int ref = ValueReference.offset(b, p, i);
+                long next = ValueReference.extentPosition(b, ref, pages.blockBytes());
+                long nextEnd = next + b.getInt(ref + PageDescriptor.RUN_LENGTH);
+                if (next < end || next - end >= pages.blockBytes() || nextEnd > limit) {
+                    break;
+                }
+                end = nextEnd;
+            }
+        }
+        return (int) (end - start);
+    }
+
+    private void fill(long position, int length) {
+        if (target == null) {
+            target = ReadBuffers.allocate(BUFFER_BYTES);
+            buffer.wrap(target);
+        }
+        heldStart = position;
+        heldEnd = position;
+        pages.copyExtent(position, length, target.clear());
+        heldEnd = position + length;
     }
 }

@@ -385,6 +385,11 @@ final class Pages {
         }
     }
 
+    /** Whether a range of extents can be read without waiting for the disk. */
+    boolean isCached(long position, int length) {
+        return file.isCached((int) (position >> blockShift), blocksOfExtent(position, length));
+    }
+
     /** The blocks that an extent touches, which must all lie in the file. */
     private int blocksOfExtent(long position, int length) {
         int block = (int) (position >> blockShift);

@@ -31,7 +31,7 @@ public final class ReadView implements AutoCloseable {
         return new Cursor(pages, trees[treeId], null);
     }
 
-    /** A new cursor for reading all values of a tree in order. It has a buffer of 64 KiB. */
+    /** A new cursor for reading all values of a tree in order. It has a buffer of 128 KiB. */
     public Cursor scan(int treeId) {
         return new Cursor(pages, trees[treeId], new ExtentReader(pages));
     }

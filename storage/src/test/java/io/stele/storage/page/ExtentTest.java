@@ -152,6 +152,30 @@ final class ExtentTest {
     }
 
     @Test
+    void shouldDetectADamagedValueThatAScanReadWithItsNeighbour() {
+        useExtents();
+        for (byte i = 1; i <= 2; i++) {
+            store.tree(1).put(new UnsafeBuffer(new byte[] {i}), 0, 1, new UnsafeBuffer(new byte[9000]), 0, 9000, false);
+        }
+        store.checkpoint();
+
+        try (ReadView view = store.pin()) {
+            Cursor scan = view.scan(1);
+            scan.last();
+            int position = (int) scan.extentPosition();
+            files.bytes(context.fileName())[position] ^= 1;
+            scan.first();
+            assertEquals(9000, scan.value().length());
+            files.bytes(context.fileName())[position] ^= 1; // only the scan's copy is still damaged
+            scan.next();
+
+            assertEquals(
+                    StorageException.Kind.CORRUPT,
+                    assertThrows(StorageException.class, scan::value).kind());
+        }
+    }
+
+    @Test
     void shouldKeepWhatAPinnedViewSees() {
         useExtents();
         putUntil(3 << 20, 5000);
