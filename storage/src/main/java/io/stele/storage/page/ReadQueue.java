@@ -21,7 +21,7 @@ import org.agrona.collections.IntHashSet;
 final class ReadQueue {
     private static final int BULK_RUNNING_MAX = PageCachePolicy.READS_MAX * 3 / 4;
     private static final int URGENT_READS_PER_FETCH = 2;
-    private static final int READ_BYTES_MAX = 128 * 1024;
+    private static final int READ_BYTES_MAX = 512 * 1024;
     /** Of all queued reads. Beyond it, a fetch waits for the newest read and then probes again. */
     static final int BLOCKS_MAX = 32 * 1024;
     /** Likewise of the pairs of a fetch and a read that it waits for. */

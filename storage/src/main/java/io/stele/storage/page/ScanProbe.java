@@ -1,85 +1,62 @@
 package io.stele.storage.page;
 
-/** Probes ahead of a scan that reads the trees of a {@link ReadView} in order, with their values. */
+import io.stele.storage.page.ScanWalk.Position;
+
+/**
+ * Probes ahead of a scan that reads the trees of a {@link ReadView} in order, with their values.
+ *
+ * <p>The scan waits only for its next step. After a miss, the entries beyond that step are read ahead in windows: the
+ * next window is requested when the scan enters the newest one, so the disk works while the scan does. A window that
+ * was cached already ends the read-ahead.
+ */
 final class ScanProbe {
-    /** How far a probe looks once it has missed, so that the disk gets many reads at a time. */
-    private static final int LEAD_BYTES = 4 * 1024 * 1024;
+    private static final int WINDOW_BYTES = 4 * 1024 * 1024;
+
     /** Bounds the time of a probe over short entries. */
-    private static final int LEAD_ENTRIES = 8192;
+    private static final int WINDOW_ENTRIES = 8192;
 
-    /** Adjacent extents are probed with one system call, up to about this length. */
-    private static final int JOINED_BYTES_MAX = 128 * 1024;
-
-    private final Pages pages;
-    private final TreeRoot[] trees;
-    private final Cursor[] cursors;
+    private final PageCachePolicy cache;
     private final CacheProbe probe;
-    private final Fetch fetch = new Fetch();
+    private final ScanWalk step;
+    private final ScanWalk window;
+    private final Fetch stepFetch = new Fetch();
+    private final Fetch windowFetch = new Fetch();
 
-    /** The adjacent extents that have been seen and not yet probed. */
-    private long joinedStart;
+    /** The bounds of the newest window. */
+    private Position windowStart = Position.FIRST;
 
-    private long joinedEnd;
+    private Position windowEnd = Position.FIRST;
+    private boolean readsAhead;
 
     ScanProbe(Pages pages, TreeRoot[] trees) {
-        this.pages = pages;
-        this.trees = trees;
-        cursors = new Cursor[trees.length];
+        cache = pages.cache();
         probe = new CacheProbe(pages);
+        step = new ScanWalk(pages, trees, probe);
+        window = new ScanWalk(pages, trees, probe);
     }
 
     boolean isReady(int treeId, Cursor scan, int bytes, int entries) {
-        return probe.run(fetch, () -> {
-            probe.attempt(() -> walk(treeId, scan, bytes, entries));
-            fetchJoined();
-        });
-    }
-
-    private void walk(int firstTreeId, Cursor scan, int bytes, int entries) {
-        long seenBytes = 0;
-        int seenCount = 0;
-        for (int treeId = firstTreeId; treeId < trees.length; treeId++) {
-            if (cursors[treeId] == null) {
-                cursors[treeId] = new Cursor(pages, trees[treeId], null);
-            }
-            Cursor ahead = cursors[treeId];
-            Slice key = treeId == firstTreeId && scan != null ? scan.key() : null;
-            boolean on = key == null ? ahead.first() : ahead.seek(key.buffer(), key.offset(), key.length());
-            for (; on; on = ahead.next()) {
-                boolean isNeeded = seenBytes < bytes && seenCount < entries;
-                if (!isNeeded && !probe.hasMissed()) {
-                    fetchJoined();
-                }
-                boolean goesOn = probe.hasMissed()
-                        ? seenBytes < LEAD_BYTES && seenCount < LEAD_ENTRIES && !probe.isFull()
-                        : isNeeded;
-                if (!goesOn) {
-                    return;
-                }
-                seenBytes += ahead.key().length() + (ahead.isExtent() ? join(ahead) : ahead.fetchValue());
-                seenCount++;
-            }
+        Position at = new Position(treeId, scan);
+        boolean isReady = probe.run(stepFetch, () -> step.walk(at, bytes, entries));
+        readsAhead |= !isReady;
+        if (readsAhead && !windowFetch.isWaiting() && !at.isBefore(windowStart)) {
+            readAhead(at.isBefore(windowEnd) ? windowEnd : at);
         }
+        return isReady;
     }
 
-    /** Returns the extent's length. */
-    private int join(Cursor extent) {
-        int length = extent.valueLength();
-        long position = extent.extentPosition();
-        long gap = position - joinedEnd;
-        if (joinedEnd == 0 || gap < 0 || gap >= pages.blockBytes() || position - joinedStart >= JOINED_BYTES_MAX) {
-            fetchJoined();
-            joinedStart = position;
+    /** A walk that ends at an uncached page is repeated once that page has been read. */
+    private void readAhead(Position from) {
+        boolean isRepeated = windowFetch.roundCount > 0;
+        boolean isCached = probe.runAlways(windowFetch, () -> window.walk(from, WINDOW_BYTES, WINDOW_ENTRIES));
+        if (!isCached) {
+            cache.onMiss();
         }
-        joinedEnd = position + length;
-        return length;
-    }
-
-    private void fetchJoined() {
-        int length = (int) (joinedEnd - joinedStart);
-        long start = joinedStart;
-        joinedStart = 0;
-        joinedEnd = 0;
-        pages.fetchValue(start, length, false);
+        if (window.end() != null) {
+            windowStart = from;
+            windowEnd = window.end();
+            windowFetch.roundCount = 0;
+            readsAhead = !isCached || isRepeated;
+        }
     }
 }

@@ -194,6 +194,47 @@ final class CacheProbeTest {
     }
 
     @Test
+    void shouldReadAheadOfALongScanWithinABound() {
+        int length = 50_000;
+        store.tree(2).useExtents((key, value, into) -> 0);
+        for (int i = 0; i < KEYS; i++) {
+            store.tree(2).put(key(i), 0, Integer.BYTES, new UnsafeBuffer(new byte[length]), 0, length, false);
+        }
+        store.checkpoint();
+        evict();
+
+        try (ReadView view = store.pin()) {
+            await(() -> view.isReadyToScan(2, null, length));
+            Cursor scan = view.scan(2);
+            scan.first();
+            for (int i = 0; i < 20; i++, endReads()) {
+                assertTrue(view.isReadyToScan(2, scan, length));
+            }
+            assertFalse(probe.run(new Fetch(), () -> {
+                assertTrue(store.tree(2).get(key(KEYS / 3), 0, Integer.BYTES, null));
+                store.tree(2).fetchFoundValue();
+            }));
+            for (int i = 0; i < KEYS; i++, scan.next(), endReads()) {
+                assertTrue(view.isReadyToScan(2, scan, length), "the scan waits at " + i);
+                assertEquals(length, scan.value().length());
+            }
+        }
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
+    void shouldNotReadTheUncachedNeighboursOfAScannedValue() {
+        await(() -> get(new Fetch(), 0));
+
+        try (ReadView view = store.pin()) {
+            Cursor scan = view.scan(1);
+            scan.first();
+            assertEquals(VALUE_BYTES, scan.value().length());
+        }
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
     void shouldScrubEverythingWithoutWaiting() {
         Scrubber scrubber = new Scrubber(store);
         long bytes = 0;
