@@ -7,6 +7,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.agrona.BitUtil;
 
 /**
  * Preallocates the next segment, so that the node thread never waits for zeros to reach the disk, and recycles released
@@ -19,6 +20,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class SegmentPool implements AutoCloseable {
     private static final int IDLE_RELEASES = 3;
+    private static final int FIRST_LENGTH = 16 * 1024 * 1024;
+
+    /** With space for this many segments, a short one cannot take the place of one that is needed. */
+    private static final int AMPLE_SEGMENTS = 16;
 
     private final FileStore store;
     private final WalContext context;
@@ -61,12 +66,21 @@ final class SegmentPool implements AutoCloseable {
         return segment != null ? segment : acquireSlowly(frameLength);
     }
 
+    /** Returns the first segment of a new log. The start waits for the zeros of a new file, so that is short. */
+    synchronized WalSegment acquireFirst() {
+        int length = context.segmentLength();
+        int shortLength = Math.max(FIRST_LENGTH, BitUtil.align(length / 4, WalDescriptor.SEGMENT_LENGTH_MIN));
+        boolean isShort = shortLength < length && store.freeBytes() >= (long) AMPLE_SEGMENTS * length;
+        return isShort && found.isEmpty() ? make(shortLength) : acquire(0);
+    }
+
     private synchronized WalSegment acquireSlowly(int frameLength) {
         if (ready.isEmpty() && !found.isEmpty()) {
             takeFound();
         }
         WalSegment segment = ready.poll();
-        return segment != null ? segment : make(frameLength);
+        int needed = BitUtil.align(frameLength + WalDescriptor.SEGMENT_OVERHEAD, WalDescriptor.SEGMENT_LENGTH_MIN);
+        return segment != null ? segment : make(Math.max(context.segmentLength(), needed));
     }
 
     /** An empty segment that was on the disk when the log was opened. */
@@ -123,7 +137,7 @@ final class SegmentPool implements AutoCloseable {
             return 0;
         }
         try {
-            ready.add(make(0));
+            ready.add(make(context.segmentLength()));
             return 1;
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.NO_SPACE) {
@@ -133,10 +147,7 @@ final class SegmentPool implements AutoCloseable {
         }
     }
 
-    private WalSegment make(int frameLength) {
-        int needed = frameLength + WalDescriptor.SEGMENT_OVERHEAD;
-        int page = WalDescriptor.SEGMENT_LENGTH_MIN;
-        int length = Math.max(context.segmentLength(), (needed + page - 1) / page * page);
+    private WalSegment make(int length) {
         StoredFile spare = null;
         while (spare == null && !retired.isEmpty()) {
             spare = recycle(retired.peek(), length);

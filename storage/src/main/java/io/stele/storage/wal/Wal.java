@@ -113,7 +113,7 @@ public final class Wal implements AutoCloseable {
     static Wal begin(WalContext context, SegmentPool pool, HeaderRing ring, long salt) {
         Wal wal = new Wal(context, pool, ring, new EntryIndex());
         wal.digest = salt;
-        wal.activate(pool.acquire(0));
+        wal.activate(pool.acquireFirst());
         wal.flush();
         wal.startSync(wal.active, wal.active.position(WalDescriptor.SEGMENT_HEADER_LENGTH));
         wal.sync();

@@ -14,6 +14,7 @@ import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimDisk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +101,61 @@ class WalTest {
         assertEquals(300, wal.sync());
         appendMany(301, 310, 4);
         assertEntries(301, 310, 4);
+    }
+
+    @Test
+    void shouldContinueAfterAShortFirstSegment() {
+        SimDisk disk = new SimDisk();
+        context.segmentLength(20 << 20);
+        close();
+        store = disk.mount();
+        wal = Wal.open(store, context);
+        assertEquals(List.of(16), segmentMebibytes(disk));
+        for (int index = 1; index <= 17; index++) {
+            append(index, 1, "x".repeat(1 << 20));
+        }
+        appendMany(18, 30, 1);
+        wal.sync();
+        close();
+        store = disk.mount();
+        wal = Wal.open(store, context);
+
+        assertEquals(List.of(16, 20), segmentMebibytes(disk));
+        assertEquals(1, wal.firstIndex());
+        assertEntries(18, 30, 1);
+        wal.releaseTo(20);
+        wal.doWork();
+        assertEquals(List.of(20, 20), segmentMebibytes(disk));
+    }
+
+    @Test
+    void shouldBeginWithAWholeSegmentOnASmallDisk() {
+        SimDisk disk = new SimDisk().quota(50 << 20);
+        close();
+        store = disk.mount();
+        wal = Wal.open(store, context.segmentLength(20 << 20));
+
+        assertEquals(List.of(20), segmentMebibytes(disk));
+    }
+
+    @Test
+    void shouldBeginInTheEmptySegmentThatACrashLeft() {
+        SimDisk disk = new SimDisk();
+        close();
+        store = disk.mount();
+        new SegmentPool(store, context.segmentLength(20 << 20), context.salt(), 1)
+                .acquireFirst()
+                .close();
+        wal = Wal.open(store, context);
+
+        assertEquals(List.of(16), segmentMebibytes(disk));
+    }
+
+    private static List<Integer> segmentMebibytes(SimDisk disk) {
+        return disk.names().stream()
+                .filter(name -> name.startsWith("wal-0"))
+                .map(name -> disk.bytes(name).length >> 20)
+                .toList();
     }
 
     @Test
