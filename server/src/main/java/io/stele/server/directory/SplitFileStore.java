@@ -29,6 +29,11 @@ final class SplitFileStore implements FileStore {
     }
 
     @Override
+    public void reserve(String name, long length) {
+        home(name).reserve(name, length);
+    }
+
+    @Override
     public StoredFile open(String name) {
         return home(name).open(name);
     }

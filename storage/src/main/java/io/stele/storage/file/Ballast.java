@@ -37,7 +37,7 @@ public final class Ballast {
             return false;
         }
         try {
-            store.create(NAME, length).close();
+            store.reserve(NAME, length);
             return true;
         } catch (StorageException e) {
             if (e.kind() == StorageException.Kind.NO_SPACE) {

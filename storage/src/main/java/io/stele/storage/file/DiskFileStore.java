@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * A data directory on a real disk, locked by one process at a time.
@@ -191,6 +192,15 @@ public final class DiskFileStore implements FileStore {
 
     @Override
     public StoredFile create(String name, long length) {
+        return create(name, file -> file.extend(length));
+    }
+
+    @Override
+    public void reserve(String name, long length) {
+        create(name, file -> file.allocate(length)).close();
+    }
+
+    private StoredFile create(String name, Consumer<DiskStoredFile> fill) {
         if (exists(name)) {
             throw new StorageException(Kind.IO, "file exists already: " + path(name));
         }
@@ -199,7 +209,7 @@ public final class DiskFileStore implements FileStore {
         try {
             FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), fileMode).close();
             file = open(name, temporary);
-            file.extend(length);
+            fill.accept(file);
             Files.move(temporary, path(name), StandardCopyOption.ATOMIC_MOVE);
             syncDirectory(directory);
             return file;

@@ -96,6 +96,16 @@ final class DiskStoredFile implements StoredFile {
         return added;
     }
 
+    /** Gives an empty file its space durably; without writing it, if the file is long and the system can. */
+    void allocate(long newLength) {
+        if (newLength >= RANDOM_LENGTH_MIN && cache.load(true) && cache.allocate(growth, 0, newLength)) {
+            lengthenTo(newLength);
+            sync();
+        } else {
+            extend(newLength);
+        }
+    }
+
     private void fillTo(long newLength, int writeLength, boolean isSynced) {
         long oldLength = length;
         if (newLength < oldLength) {

@@ -13,6 +13,11 @@ public interface FileStore extends AutoCloseable {
     /** Creates a file of {@code length} zero bytes, written and synced; fails if it exists. */
     StoredFile create(String name, long length);
 
+    /** Like {@link #create}, for a file that only holds disk space, so its zeros need not be written. */
+    default void reserve(String name, long length) {
+        create(name, length).close();
+    }
+
     /** Opens an existing file. */
     StoredFile open(String name);
 

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskFileStoreTest extends FileStoreContract {
     @TempDir
@@ -39,6 +41,27 @@ class DiskFileStoreTest extends FileStoreContract {
         assertEquals("rwx------", mode(parent.resolve("private")));
         assertEquals("rw-------", mode(parent.resolve("private/a")));
         assertEquals("rw-------", mode(parent.resolve("private/lock")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReserveWithZerosOnlyIfTheSystemCannotAllocate(boolean canAllocate) throws IOException {
+        PageCacheControl system = new PageCacheControl() {
+            @Override
+            public boolean load(boolean mayWait) {
+                return true;
+            }
+
+            @Override
+            public boolean allocate(FileChannel channel, long position, long length) {
+                assertEquals(List.of(0L, 32L << 20), List.of(position, length));
+                return canAllocate; // leaves the file empty, so its length is what was written
+            }
+        };
+        try (FileStore files = DiskFileStore.open(parent.resolve("other")).pageCache(system)) {
+            files.reserve("a", 32 << 20);
+        }
+        assertEquals(canAllocate ? 0 : 32 << 20, Files.size(parent.resolve("other/a")));
     }
 
     private static String mode(Path path) throws IOException {
