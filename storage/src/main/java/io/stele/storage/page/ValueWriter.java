@@ -4,6 +4,7 @@ import static io.stele.storage.page.PageDescriptor.UNITS_PER_BLOCK;
 
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -67,7 +68,7 @@ final class ValueWriter {
     /** Takes the whole value, or throws. */
     void write(long position, SplitValue value) {
         if (ring == null) {
-            ByteBuffer bytes = ByteBuffer.allocateDirect(capacity);
+            ByteBuffer bytes = BufferUtil.allocateDirectAligned(capacity, BitUtil.CACHE_LINE_LENGTH);
             queue.ring(bytes);
             ring = new UnsafeBuffer(bytes);
         }

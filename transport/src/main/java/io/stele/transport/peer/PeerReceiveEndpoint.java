@@ -19,6 +19,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.Map;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -43,7 +45,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     private final Map<Integer, DatagramChannel> wildcards;
     private final DatagramLayer layer;
     private final SocketReads.Socket reads;
-    private final ByteBuffer received = ByteBuffer.allocateDirect(READ_LENGTH_MAX);
+    private final ByteBuffer received = BufferUtil.allocateDirectAligned(READ_LENGTH_MAX, BitUtil.CACHE_LINE_LENGTH);
     private final UnsafeBuffer receivedView = new UnsafeBuffer(received);
     private final ByteBuffer authenticatedReply = ByteBuffer.allocateDirect(REPLY_LENGTH_MAX);
     private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
