@@ -140,11 +140,13 @@ final class ClosingRecipesTest {
     }
 
     @Test
-    void shouldAcquireNothingOnceTheClientIsClosing(EmbeddedStele stele) {
+    void shouldAcquireNothingOnceTheClientIsClosing(EmbeddedStele stele) throws Exception {
         try (SteleClient admin = stele.connect()) {
             new WorkQueue(admin, "queue").put(VALUE).join();
             SteleClient client = stele.connect();
             LeaseSession session = LeaseSession.open(client, TTL.toSeconds()).join();
+            int level = admin.maintenance().version().join().memberFeatureLevel(); // raising it takes a log entry
+            await(() -> admin.maintenance().version().join().clusterFeatureLevel() == level);
             long index = admin.maintenance().status().join().raftIndex();
             CompletableFuture<Void> closing = new CompletableFuture<>();
             CompletableFuture<List<CompletableFuture<?>>> late = closing.thenApply(now -> List.of(
