@@ -59,17 +59,17 @@ final class DirtyBlocks {
         int length = 0;
         for (int first = all.nextSetBit(0); first >= 0 && first < end; ) {
             int limit = Math.min(end, (first / regionBlocks + 1) * regionBlocks);
-            int last = first;
-            int next = all.nextSetBit(first + 1);
-            for (int count = 1; count < rangeBlocks && next >= 0 && next < limit; count++) {
-                last = next;
-                next = all.nextSetBit(last + 1);
+            int after = first;
+            int next = first;
+            for (int left = rangeBlocks; left > 0 && next >= 0 && next < limit; next = all.nextSetBit(after)) {
+                after = Math.min(all.nextClearBit(next), next + Math.min(left, limit - next));
+                left -= after - next;
             }
             if (length == ranges.length) {
                 ranges = Arrays.copyOf(ranges, 2 * length);
             }
             ranges[length++] = first;
-            ranges[length++] = last + 1 - first;
+            ranges[length++] = after - first;
             first = next;
         }
         return Arrays.copyOf(ranges, length);
