@@ -60,7 +60,7 @@ public final class HistoryHash implements AutoCloseable {
         sweptBefore = Math.min(metadata.sweptMain(), metadata.sweptTarget()); // versions at the target are retained
         sweptTarget = metadata.sweptTarget();
         hashRevision = revision;
-        cursor = view.cursor(TreeIds.REVISIONS);
+        cursor = view.scan(TreeIds.REVISIONS);
         older = view.cursor(TreeIds.REVISIONS);
         compacted = view.cursor(TreeIds.COMPACTED);
         onVersion = cursor.first();

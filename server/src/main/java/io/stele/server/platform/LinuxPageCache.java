@@ -2,9 +2,12 @@ package io.stele.server.platform;
 
 import io.stele.storage.file.PageCacheControl;
 import java.io.FileDescriptor;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -68,6 +71,20 @@ public final class LinuxPageCache implements PageCacheControl {
     public void evict(FileChannel channel, long position, long address, int length) {
         Libc.madvise(address, length, ADVICE_DONT_NEED);
         Libc.posix_fadvise(descriptor(channel), position, length, ADVICE_DONT_NEED);
+    }
+
+    /** The file is opened by its descriptor, because it may have been renamed. */
+    @Override
+    public FileChannel openDirect(FileChannel channel) {
+        try {
+            Object direct = Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null);
+            return FileChannel.open(Path.of("/proc/self/fd/" + descriptor(channel)), (OpenOption) direct);
+        } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
+            LOG.debug("cannot use direct I/O; snapshots read uncached values through the page cache", e);
+            return channel;
+        }
     }
 
     @Override

@@ -1,15 +1,19 @@
 package io.stele.server.platform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StoredFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.BufferUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +22,29 @@ import org.junit.jupiter.api.io.TempDir;
 final class LinuxPageCacheTest {
     @TempDir
     private Path directory;
+
+    @Test
+    void shouldReadUnsyncedBytesOfARenamedFileDirectly() {
+        byte[] bytes = new byte[4 * StoredFile.DIRECT_ALIGNMENT];
+        new SplittableRandom(1).nextBytes(bytes);
+        ByteBuffer target = BufferUtil.allocateDirectAligned(bytes.length, StoredFile.DIRECT_ALIGNMENT);
+        try (DiskFileStore files = DiskFileStore.open(directory).pageCache(LinuxPageCache.INSTANCE)) {
+            StoredFile file = files.create("incoming", 4096);
+            try (file) {
+                file.reserve(32 << 20);
+                file.expectRandomReads();
+                files.rename("incoming", "installed");
+                files.create("incoming", 1 << 20).close();
+                file.write(bytes.length, ByteBuffer.wrap(bytes));
+
+                assertTrue(file.loadDirect(bytes.length, target));
+
+                assertEquals(ByteBuffer.wrap(bytes), target.clear());
+                assertFalse(file.loadDirect(file.length() - StoredFile.DIRECT_ALIGNMENT, target.clear()));
+            }
+            assertFalse(file.loadDirect(0, target.clear()));
+        }
+    }
 
     @Test
     @EnabledOnOs(

@@ -151,8 +151,13 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
-        public boolean load(long position, ByteBuffer discarded) {
-            return file.load(position, discarded);
+        public boolean load(long position, ByteBuffer target) {
+            return file.load(position, target);
+        }
+
+        @Override
+        public boolean loadDirect(long position, ByteBuffer target) {
+            return file.loadDirect(position, target);
         }
 
         @Override

@@ -49,6 +49,11 @@ final class DiskStoredFile implements StoredFile {
     /** Mappings that were made before read-ahead was turned off. */
     private final Queue<MappedRegion> readingAhead = new ConcurrentLinkedQueue<>();
 
+    private final Object directLock = new Object();
+
+    /** The descriptor for {@link #loadDirect}; null until that is first called. */
+    private FileChannel direct;
+
     private final Object looking = new Object();
     /** The buffer for {@link #isReadable}, used by one thread at a time. Allocated lazily, as few files need it. */
     private ByteBuffer looked;
@@ -240,14 +245,32 @@ final class DiskStoredFile implements StoredFile {
     }
 
     @Override
-    public boolean load(long position, ByteBuffer discarded) {
-        int count = discarded.remaining();
+    public boolean load(long position, ByteBuffer target) {
+        return load(channel, position, target);
+    }
+
+    @Override
+    public boolean loadDirect(long position, ByteBuffer target) {
+        return load(directChannel(), position, target.duplicate()) || load(channel, position, target);
+    }
+
+    private FileChannel directChannel() {
+        synchronized (directLock) {
+            if (direct == null && isReadAheadOff && channel.isOpen()) {
+                direct = cache.openDirect(channel);
+            }
+            return direct == null ? channel : direct;
+        }
+    }
+
+    private static boolean load(FileChannel from, long position, ByteBuffer target) {
+        int count = target.remaining();
         try {
             int read = 1;
-            while (discarded.hasRemaining() && read > 0) {
-                read = channel.read(discarded, position + count - discarded.remaining());
+            while (target.hasRemaining() && read > 0) {
+                read = from.read(target, position + count - target.remaining());
             }
-            return !discarded.hasRemaining();
+            return !target.hasRemaining();
         } catch (IOException e) {
             return false; // the node thread reads the range again, and reports the error
         }
@@ -387,7 +410,12 @@ final class DiskStoredFile implements StoredFile {
     @Override
     public void close() {
         try (growth) {
-            channel.close();
+            synchronized (directLock) {
+                FileChannel opened = direct;
+                try (opened) {
+                    channel.close();
+                }
+            }
         } catch (IOException e) {
             throw new StorageException(Kind.IO, "cannot close " + path, e);
         }

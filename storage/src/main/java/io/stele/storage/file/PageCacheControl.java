@@ -26,6 +26,11 @@ public interface PageCacheControl {
     /** Drops the clean pages of a mapped range from the page cache. */
     default void evict(FileChannel channel, long position, long address, int length) {}
 
+    /** Opens the channel's file for reads that bypass the page cache. Returns the same channel if it cannot. */
+    default FileChannel openDirect(FileChannel channel) {
+        return channel;
+    }
+
     /** Allocates disk space without writing it, extending the file. False if that failed, for any reason. */
     default boolean allocate(FileChannel channel, long position, long length) {
         return false;

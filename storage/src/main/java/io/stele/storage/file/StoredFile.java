@@ -14,6 +14,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public interface StoredFile extends AutoCloseable {
 
+    /** See {@link #loadDirect}. */
+    int DIRECT_ALIGNMENT = 4096;
+
     String name();
 
     /** Length in bytes. */
@@ -41,11 +44,19 @@ public interface StoredFile extends AutoCloseable {
     }
 
     /**
-     * Brings a range as long as {@code discarded} into the page cache, and waits for that. Any thread. False if the
-     * disk cannot read it, or the file was closed or truncated.
+     * Fills the buffer from its position to its limit, and leaves that range in the page cache. Any thread. False if
+     * the disk cannot read it, or the file was closed or truncated.
      */
-    default boolean load(long position, ByteBuffer discarded) {
-        return isReadable(position, discarded.remaining());
+    default boolean load(long position, ByteBuffer target) {
+        return readFully(position, target);
+    }
+
+    /**
+     * Like {@link #load}, but bypasses the page cache where the system can. The position, the length and the target's
+     * address must be multiples of {@link #DIRECT_ALIGNMENT}.
+     */
+    default boolean loadDirect(long position, ByteBuffer target) {
+        return load(position, target);
     }
 
     /** A hint that this range will be read soon. Does not wait, and may do nothing. */

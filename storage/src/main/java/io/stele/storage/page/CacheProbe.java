@@ -18,7 +18,7 @@ package io.stele.storage.page;
  *       Entries apply in order, so later ones wait.
  *   <li>Watch events from the history, previous values: Each batch. The watchers' cursor stays.
  *   <li>Sweep, relocation, scrub: Each step. The task rests.
- *   <li>Snapshot, backup, {@code HashKV}: Each chunk; after a miss, 4 to 8 MiB ahead. The transfer pauses.
+ *   <li>Snapshot, backup, {@code HashKV}: About 4 MiB ahead ({@link ScanReadAhead}). The transfer pauses.
  * </ul>
  *
  * <ul>

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the extents of a frozen tree into a private buffer, without page faults. The extents of a leaf that are
- * adjacent in the file and cached take one read together.
+ * Reads the extents of a frozen tree without page faults: from the copies of the {@link ScanReadAhead}, or else into a
+ * private buffer. The extents of a leaf that are adjacent in the file and cached take one read together.
  */
 final class ExtentReader {
     /** Longer extents are read through the mapping, where the copy would cost more than the page faults. */
@@ -15,6 +15,7 @@ final class ExtentReader {
     private static final int BUFFER_BYTES = 128 * 1024;
 
     private final Pages pages;
+    private final ScanReadAhead readAhead;
     private final PageChecksum checksum = new PageChecksum();
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private ByteBuffer target;
@@ -24,7 +25,8 @@ final class ExtentReader {
 
     private long heldEnd;
 
-    ExtentReader(Pages pages) {
+    ExtentReader(Pages pages, ScanReadAhead readAhead) {
+        this.readAhead = readAhead;
         this.pages = pages;
     }
 
@@ -34,6 +36,12 @@ final class ExtentReader {
         long position = ValueReference.extentPosition(b, ref, pages.blockBytes());
         int length = b.getInt(ref + PageDescriptor.RUN_LENGTH);
         int crc = b.getInt(ref + PageDescriptor.RUN_CRC);
+        if (length > 0
+                && readAhead.find(position, length, into)
+                && checksum.of(into.buffer(), into.offset(), length) == crc) {
+            return into;
+        }
+        // Also after a bad copy: only this thread's own read decides that the file is damaged.
         if (length <= 0 || length > EXTENT_BYTES_MAX) {
             return pages.readExtent(position, length, crc, false, into);
         }

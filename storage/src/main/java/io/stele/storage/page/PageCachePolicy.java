@@ -40,6 +40,7 @@ public final class PageCachePolicy {
 
     private final BitSet evicted = new BitSet();
     private final ReadQueue reads;
+    private final ScanBuffers scanBuffers = new ScanBuffers();
     /** Pages that a probe has found cached, each with its generation. Saves system calls for the branches. */
     private final long[] cachedPages = new long[CACHED_PAGES_MAX];
 
@@ -104,6 +105,10 @@ public final class PageCachePolicy {
     /** The reads that were handed to reader threads since the store was opened. */
     public long readCount() {
         return reads.readCount();
+    }
+
+    ScanBuffers scanBuffers() {
+        return scanBuffers;
     }
 
     ReadQueue reads() {

@@ -308,8 +308,13 @@ final class PageFile implements AutoCloseable {
     }
 
     /** See {@link StoredFile#load}. */
-    boolean load(int block, ByteBuffer discarded) {
-        return file.load((long) block * meta.blockBytes, discarded);
+    boolean load(long position, ByteBuffer target) {
+        return file.load(position, target);
+    }
+
+    /** See {@link StoredFile#loadDirect}. */
+    boolean loadDirect(long position, ByteBuffer target) {
+        return file.loadDirect(position, target);
     }
 
     /** Whether blocks that lie in the file can be used without waiting for the disk. */
@@ -331,6 +336,10 @@ final class PageFile implements AutoCloseable {
     /** See {@link StoredFile#prefetch}. */
     void prefetch(int block, int length) {
         file.prefetch((long) block * meta.blockBytes, length);
+    }
+
+    void prefetchAt(long position, int length) {
+        file.prefetch(position, length);
     }
 
     /** See {@link StoredFile#evict}. */

@@ -391,7 +391,7 @@ final class Pages {
     }
 
     /** The blocks that an extent touches, which must all lie in the file. */
-    private int blocksOfExtent(long position, int length) {
+    int blocksOfExtent(long position, int length) {
         int block = (int) (position >> blockShift);
         int count = (int) (((position & (blockBytes - 1)) + length + blockBytes - 1) >> blockShift);
         if (block < 0 || length <= 0 || !isWithin(block, count)) {

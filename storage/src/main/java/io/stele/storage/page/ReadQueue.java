@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
 
 /**
  * The reads that fill the page cache. The node thread queues them and hands them to the reader threads, which discard
- * the bytes. A block is read once for all that wait for it, and neighbours are read together.
+ * the bytes. A block is read once for all that wait for it, and neighbours are read together. The copies of an
+ * {@link ExtentBatch} share the same threads.
  *
  * <p>The first reads of each {@link Fetch} go first, and the others may take only some of the threads. So a get does
  * not wait behind the reads of a list or a snapshot.
@@ -59,7 +61,7 @@ final class ReadQueue {
     }
 
     boolean isEmpty() {
-        return byBlock.isEmpty();
+        return byBlock.isEmpty() && waitCount == 0;
     }
 
     boolean isFull(Fetch fetch) {
@@ -114,6 +116,18 @@ final class ReadQueue {
             }
             join(fetch, read);
         }
+    }
+
+    /** Queues a bulk read that keeps its bytes and returns whether it succeeded. Only {@code fetch} waits for it. */
+    void submit(Fetch fetch, Predicate<PageFile> task) {
+        Read read = new Read(0);
+        read.task = task;
+        read.waiters.add(fetch);
+        waitCount++;
+        fetch.readCount++;
+        fetch.isComplete = true;
+        bulk.add(read);
+        dispatch();
     }
 
     private boolean mayExtendNewest(Fetch fetch, int block) {
@@ -218,6 +232,9 @@ final class ReadQueue {
         boolean runsAsBulk;
         boolean hasSucceeded;
 
+        /** Null for a read of blocks into the page cache. */
+        Predicate<PageFile> task;
+
         Read(int block) {
             this.block = block;
         }
@@ -230,7 +247,10 @@ final class ReadQueue {
         @Override
         public void run() {
             try {
-                hasSucceeded = file.load(block, discarded.duplicate().limit(count * blockBytes));
+                hasSucceeded = task != null
+                        ? task.test(file)
+                        : file.load(
+                                (long) block * blockBytes, discarded.duplicate().limit(count * blockBytes));
             } finally {
                 ended.add(this);
             }

@@ -15,7 +15,7 @@ public final class ReadView implements AutoCloseable {
     private final TreeRoot[] trees;
     private final UnsafeBuffer userMetadata;
     private final Cursor[] countCursors;
-    private ScanProbe scanProbe;
+    private ScanReadAhead readAhead;
     private boolean closed;
 
     ReadView(PageStore store, long epoch, Pages pages, TreeRoot[] trees, UnsafeBuffer userMetadata) {
@@ -33,14 +33,14 @@ public final class ReadView implements AutoCloseable {
 
     /** A new cursor for reading all values of a tree in order. It has a buffer of 128 KiB. */
     public Cursor scan(int treeId) {
-        return new Cursor(pages, trees[treeId], new ExtentReader(pages));
+        return new Cursor(pages, trees[treeId], new ExtentReader(pages, readAhead()));
     }
 
     /**
      * Whether a scan can read its next {@code bytes} of keys and values without waiting for the disk. If not, reader
      * threads read those and more; ask again in a later duty cycle. Node thread.
      *
-     * @param scan the scan's cursor in that tree; null if the scan is about to begin the tree
+     * @param scan the cursor from {@link #scan} in that tree; null if the scan is about to begin the tree
      */
     public boolean isReadyToScan(int treeId, Cursor scan, int bytes) {
         return isReadyToScan(treeId, scan, bytes, Integer.MAX_VALUE);
@@ -48,13 +48,14 @@ public final class ReadView implements AutoCloseable {
 
     /** Likewise, for a scan that stops after {@code entries} if it gets there first. */
     public boolean isReadyToScan(int treeId, Cursor scan, int bytes, int entries) {
-        if (!pages.cache().isCold()) {
-            return true;
+        return readAhead().isReady(treeId, scan, bytes, entries);
+    }
+
+    private ScanReadAhead readAhead() {
+        if (readAhead == null) {
+            readAhead = new ScanReadAhead(pages, trees);
         }
-        if (scanProbe == null) {
-            scanProbe = new ScanProbe(pages, trees);
-        }
-        return scanProbe.isReady(treeId, scan, bytes, entries);
+        return readAhead;
     }
 
     /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. */
@@ -91,6 +92,9 @@ public final class ReadView implements AutoCloseable {
     public void close() {
         if (!closed) {
             closed = true;
+            if (readAhead != null) {
+                readAhead.close();
+            }
             store.unpin(epoch);
         }
     }

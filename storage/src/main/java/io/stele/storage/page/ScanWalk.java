@@ -3,15 +3,16 @@ package io.stele.storage.page;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Within a {@link CacheProbe}: walks over the entries of frozen trees, and requests what is not cached. */
+/**
+ * Within a {@link CacheProbe}: walks over one step of a scan of frozen trees. It collects the extents for a batch, and
+ * requests the pages and longer values that are not cached. The same start always gives the same step.
+ */
 final class ScanWalk {
-    /** Adjacent extents are probed with one system call, up to about this length. */
-    private static final int JOINED_BYTES_MAX = 128 * 1024;
+    /** Bounds the time of a walk over short entries. */
+    private static final int ENTRIES_MAX = 1024;
 
     /** A place in the order of a scan. */
     static final class Position {
-        static final Position FIRST = new Position(0, null);
-
         private final int treeId;
         private final byte[] key;
 
@@ -24,41 +25,34 @@ final class ScanWalk {
         boolean isBefore(Position other) {
             return treeId == other.treeId ? Arrays.compareUnsigned(key, other.key) < 0 : treeId < other.treeId;
         }
+
+        boolean isAfterAllTrees() {
+            return treeId >= PageDescriptor.TREE_COUNT;
+        }
     }
+
+    /**
+     * @param end the first entry that the walk left out
+     * @param bytes of keys and values
+     */
+    record Result(Position end, long bytes, int entryCount, ExtentBatch extents) {}
 
     private final Pages pages;
     private final TreeRoot[] trees;
     private final Cursor[] cursors;
-    private final CacheProbe probe;
-    private Position end;
+    private final int bytesMax;
 
-    /** The adjacent extents that have been seen and not yet probed. */
-    private long joinedStart;
-
-    private long joinedEnd;
-
-    ScanWalk(Pages pages, TreeRoot[] trees, CacheProbe probe) {
+    ScanWalk(Pages pages, TreeRoot[] trees) {
         this.pages = pages;
         this.trees = trees;
-        this.probe = probe;
         cursors = new Cursor[trees.length];
+        bytesMax = ExtentBatch.bytesMax(pages);
     }
 
-    /** Ends after this many bytes of keys and values, or this many entries, or when the probe takes no more reads. */
-    void walk(Position from, int bytes, int entries) {
-        end = null;
-        probe.attempt(() -> end = walkEntries(from, bytes, entries));
-        fetchJoined();
-    }
-
-    /** The first entry that the last walk left out; null if it ended at an uncached page. */
-    Position end() {
-        return end;
-    }
-
-    private Position walkEntries(Position from, int bytes, int entries) {
-        long seenBytes = 0;
-        int seenCount = 0;
+    Result walk(Position from) {
+        ExtentBatch extents = new ExtentBatch(pages);
+        long bytes = 0;
+        int count = 0;
         for (int treeId = from.treeId; treeId < trees.length; treeId++) {
             if (cursors[treeId] == null) {
                 cursors[treeId] = new Cursor(pages, trees[treeId], null);
@@ -67,34 +61,25 @@ final class ScanWalk {
             byte[] key = treeId == from.treeId ? from.key : null;
             boolean on = key == null ? ahead.first() : ahead.seek(new UnsafeBuffer(key), 0, key.length);
             for (; on; on = ahead.next()) {
-                if (seenBytes >= bytes || seenCount >= entries || probe.isFull()) {
-                    return new Position(treeId, ahead);
+                int length = bytes < bytesMax && count < ENTRIES_MAX ? take(ahead, extents) : -1;
+                if (length < 0) {
+                    return new Result(new Position(treeId, ahead), bytes, count, extents);
                 }
-                seenBytes += ahead.key().length() + (ahead.isExtent() ? join(ahead) : ahead.fetchValue());
-                seenCount++;
+                bytes += length;
+                count++;
             }
         }
-        return new Position(trees.length, null);
+        return new Result(new Position(trees.length, null), bytes, count, extents);
     }
 
-    /** Returns the extent's length. */
-    private int join(Cursor extent) {
-        int length = extent.valueLength();
-        long position = extent.extentPosition();
-        long gap = position - joinedEnd;
-        if (joinedEnd == 0 || gap < 0 || gap >= pages.blockBytes() || position - joinedStart >= JOINED_BYTES_MAX) {
-            fetchJoined();
-            joinedStart = position;
+    /** Returns the length of the entry's key and value, or -1 if the batch is full. */
+    private int take(Cursor entry, ExtentBatch extents) {
+        int length = entry.valueLength();
+        if (!entry.isExtent() || length > bytesMax) {
+            entry.fetchValue();
+        } else if (!extents.tryAdd(entry.extentPosition(), length)) {
+            return -1;
         }
-        joinedEnd = position + length;
-        return length;
-    }
-
-    private void fetchJoined() {
-        int length = (int) (joinedEnd - joinedStart);
-        long start = joinedStart;
-        joinedStart = 0;
-        joinedEnd = 0;
-        pages.fetchValue(start, length, false);
+        return entry.key().length() + length;
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,11 +11,17 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads through the reader threads, whose tasks this test runs itself. */
 final class CacheProbeTest {
@@ -210,13 +217,112 @@ final class CacheProbeTest {
             for (int i = 0; i < 20; i++, endReads()) {
                 assertTrue(view.isReadyToScan(2, scan, length));
             }
-            assertFalse(probe.run(new Fetch(), () -> {
-                assertTrue(store.tree(2).get(key(KEYS / 3), 0, Integer.BYTES, null));
-                store.tree(2).fetchFoundValue();
-            }));
+            long readCount = store.pageCache().readCount();
+            assertTrue(readCount <= 2 * ScanReadAhead.STEPS_MAX, readCount + " reads");
             for (int i = 0; i < KEYS; i++, scan.next(), endReads()) {
                 assertTrue(view.isReadyToScan(2, scan, length), "the scan waits at " + i);
                 assertEquals(length, scan.value().length());
+            }
+        }
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
+    void shouldLeaveLongRunsOfScannedValuesUncached() {
+        assertScan(1, Collections.nCopies(KEYS, new byte[VALUE_BYTES]), number -> {});
+
+        assertEquals(blockingReads, disk.blockingReads());
+        assertFalse(get(new Fetch(), KEYS / 2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 3000, 40_000, 400_000})
+    void shouldScanColdValuesOfAnyLengthAndPlace(int lengthMax) {
+        List<byte[]> values = putRandomValues(lengthMax);
+
+        assertScan(2, values, number -> {});
+
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
+    void shouldScanTheRightValuesWhenReaderThreadsFail() {
+        assertScan(2, putRandomValues(40_000), number -> disk.failLoads(number % 3));
+    }
+
+    @Test
+    void shouldNotWaitForWhatWasEvictedWhileAScanPaused() {
+        assertScan(2, putRandomValues(400_000), number -> {
+            assertEquals(blockingReads, disk.blockingReads());
+            endReads();
+            evict();
+            for (int ms = 0; ms < 1100; ms++) {
+                poll();
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportADamagedValueThatWasReadAhead(boolean isUnreadable) {
+        Cursor victim = tree.cursor();
+        assertTrue(victim.seek(key(KEYS / 2), 0, Integer.BYTES));
+        if (isUnreadable) {
+            disk.wearOut(context.fileName(), victim.extentPosition() + 1000);
+        } else {
+            disk.flipBit(context.fileName(), victim.extentPosition() + 1000, 3);
+        }
+        List<byte[]> values = Collections.nCopies(KEYS, new byte[VALUE_BYTES]);
+
+        StorageException damage = assertThrows(StorageException.class, () -> assertScan(1, values, number -> {}));
+
+        assertEquals(StorageException.Kind.CORRUPT, damage.kind());
+    }
+
+    @Test
+    void shouldNotReuseTheBufferOfAClosedScanWhileItIsRead() {
+        List<byte[]> values = putRandomValues(40_000);
+        assertScan(1, Collections.nCopies(KEYS, new byte[VALUE_BYTES]), number -> {});
+        try (ReadView view = store.pin()) {
+            assertFalse(view.isReadyToScan(1, null, VALUE_BYTES));
+        }
+        ArrayDeque<Runnable> late = new ArrayDeque<>(running);
+        running.clear();
+
+        assertScan(2, values, number -> {
+            while (number > 0 && !late.isEmpty()) {
+                late.poll().run();
+            }
+        });
+
+        assertEquals(blockingReads, disk.blockingReads());
+    }
+
+    @Test
+    void shouldBoundAndReturnTheBuffersOfScansThatAreCancelled() {
+        assertScan(1, Collections.nCopies(KEYS, new byte[VALUE_BYTES]), number -> {});
+        for (int i = 0; i < 100; i++) {
+            try (ReadView view = store.pin()) {
+                view.isReadyToScan(1, null, VALUE_BYTES);
+            }
+        }
+        assertEquals(ScanBuffers.COUNT_MAX, store.pageCache().scanBuffers().usedCount());
+        assertScan(1, Collections.nCopies(KEYS, new byte[VALUE_BYTES]), number -> {});
+
+        endReads();
+
+        assertEquals(0, store.pageCache().scanBuffers().usedCount());
+    }
+
+    @Test
+    void shouldReadAllOfALongRequestBesideAStalledScan() {
+        try (ReadView stalled = store.pin();
+                ReadView view = store.pin()) {
+            await(() -> stalled.isReadyToScan(1, null, VALUE_BYTES));
+            await(() -> view.isReadyToScan(1, null, KEYS * VALUE_BYTES));
+            Cursor scan = view.scan(1);
+            for (boolean isOnEntry = scan.first(); isOnEntry; isOnEntry = scan.next()) {
+                assertEquals(VALUE_BYTES, scan.value().length());
             }
         }
         assertEquals(blockingReads, disk.blockingReads());
@@ -252,6 +358,37 @@ final class CacheProbeTest {
         assertFalse(get(fetch, 7));
         store.pageCache().abandonReads();
         assertFalse(fetch.isWaiting());
+    }
+
+    /** Fills tree 2 and evicts it. Overwrites take some values out of the file's order. */
+    private List<byte[]> putRandomValues(int lengthMax) {
+        SplittableRandom random = new SplittableRandom(lengthMax);
+        byte[][] values = new byte[Math.min(3000, (12 << 20) / lengthMax)][];
+        store.tree(2).useExtents((key, value, into) -> 0);
+        for (int i = 0; i < values.length * 5 / 4; i++) {
+            int number = i < values.length ? i : random.nextInt(values.length);
+            byte[] value = new byte[random.nextInt(lengthMax)];
+            random.nextBytes(value);
+            values[number] = value;
+            store.tree(2).put(key(number), 0, Integer.BYTES, new UnsafeBuffer(value), 0, value.length, false);
+        }
+        store.checkpoint();
+        evict();
+        return List.of(values);
+    }
+
+    private void assertScan(int treeId, List<byte[]> values, IntConsumer beforeEach) {
+        try (ReadView view = store.pin()) {
+            await(() -> view.isReadyToScan(treeId, null, 1));
+            Cursor scan = view.scan(treeId);
+            scan.first();
+            for (int i = 0; i < values.size(); i++, scan.next()) {
+                beforeEach.accept(i);
+                await(() -> view.isReadyToScan(treeId, scan, 1));
+                assertArrayEquals(values.get(i), scan.value().toByteArray());
+            }
+            assertFalse(scan.valid());
+        }
     }
 
     private void probeUntilWarm() {

@@ -3,6 +3,7 @@ package io.stele.storage.file.sim;
 import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StoredFile;
 import java.nio.ByteBuffer;
+import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -78,15 +79,33 @@ final class SimStoredFile implements StoredFile {
     }
 
     @Override
-    public boolean load(long position, ByteBuffer discarded) {
-        int length = discarded.remaining();
+    public boolean load(long position, ByteBuffer target) {
         synchronized (store.disk()) {
-            if (closed || store.disk().failsLoad() || !image.isReadable(position, length)) {
-                return false;
+            boolean isRead = copy(position, target);
+            if (isRead) {
+                image.onCached(position, target.remaining());
             }
-            image.onCached(position, length);
-            return true;
+            return isRead;
         }
+    }
+
+    @Override
+    public boolean loadDirect(long position, ByteBuffer target) {
+        long address = BufferUtil.address(target) + target.position();
+        if ((position | target.remaining() | address) % DIRECT_ALIGNMENT != 0) {
+            throw new IllegalArgumentException(name + ": the direct read at " + position + " is not aligned");
+        }
+        synchronized (store.disk()) {
+            return copy(position, target);
+        }
+    }
+
+    private boolean copy(long position, ByteBuffer target) {
+        int length = target.remaining();
+        return !closed
+                && !store.disk().failsLoad()
+                && image.isReadable(position, length)
+                && image.read(position, new UnsafeBuffer(target), target.position(), length) == length;
     }
 
     boolean isCached(long position, int length) {
