@@ -28,13 +28,15 @@ final class SnapshotSender {
     private static final int CHUNKS_PER_WINDOW = 8;
 
     private static final int CHUNK_BYTES_MIN = 16 * 1024;
-    private static final int CHUNK_BYTES_MAX = 128 * 1024;
+
+    /** With its last entry and the datagram headers, such a chunk usually fills four socket writes of 64 KiB. */
+    private static final int CHUNK_BYTES_MAX = 224 * 1024;
 
     /** An entry costs both sides at least as much time as this many bytes. */
     private static final int ENTRY_COST_BYTES = 256;
 
     /** Bounds how long requests wait for the node's thread. */
-    private static final int CYCLE_BYTES_MAX = 256 * 1024;
+    private static final int CYCLE_BYTES_MAX = CHUNK_BYTES_MAX;
 
     private static final int UNACKNOWLEDGED_MAX = 64;
     private static final int DATA_OFFSET =
