@@ -32,6 +32,7 @@ final class SnapshotPace {
     private long credit;
     private long creditedNs;
     private long usualNs;
+    private long limitedNs;
 
     /** The entry that is being timed, or 0. */
     private long timedIndex;
@@ -61,6 +62,7 @@ final class SnapshotPace {
             timedIndex = lastIndex;
             timedSinceNs = nowNs;
         }
+        limitedNs += isLimited() ? nowNs - creditedNs : 0;
         if (nowNs - intervalBeganNs >= INTERVAL_NS) {
             endInterval(isSending, nowNs);
         }
@@ -95,6 +97,11 @@ final class SnapshotPace {
 
     boolean isLimited() {
         return rate != UNLIMITED;
+    }
+
+    /** The total time for which the rate has been limited. */
+    long limitedNs() {
+        return limitedNs;
     }
 
     /** Whether another chunk may be sent. */

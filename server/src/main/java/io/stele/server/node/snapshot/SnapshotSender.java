@@ -83,6 +83,7 @@ final class SnapshotSender {
     private final int featureLevel;
     private final SnapshotPace pace;
     private final long beganNs;
+    private final long limitedBeforeNs;
     private final SnapshotWindow window = new SnapshotWindow();
     private final SnapshotTransfers.Transfer progress;
 
@@ -121,6 +122,7 @@ final class SnapshotSender {
         this.peers = peers;
         this.pace = pace;
         beganNs = nowNs;
+        limitedBeforeNs = pace.limitedNs();
         this.memberId = memberId;
         this.transferId = transferId;
         raftTerm = raft.term();
@@ -147,6 +149,11 @@ final class SnapshotSender {
 
     SnapshotTransfers.Transfer progress() {
         return progress;
+    }
+
+    /** How long the {@link SnapshotPace} has limited this transfer. */
+    long limitedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(pace.limitedNs() - limitedBeforeNs);
     }
 
     int doWork(WalHold backup, long nowNs) {

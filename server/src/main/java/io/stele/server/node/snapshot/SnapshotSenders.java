@@ -143,10 +143,13 @@ public final class SnapshotSenders {
             case IN_PROGRESS -> throw new IllegalStateException("the transfer is still in progress");
             case INSTALLED -> {
                 LOG.info(
-                        "member {} installed the snapshot at index {}: {}",
+                        "member {} installed the snapshot at index {}: {}{}",
                         peers.describe(memberId),
                         sender.logIndex(),
-                        sender.progress().describe(nowNs));
+                        sender.progress().describe(nowNs),
+                        sender.limitedMs() > 0
+                                ? "; slowed down for " + sender.limitedMs() + " ms to protect writes"
+                                : "");
                 refusals.remove(refusal(memberId));
                 retention.add(memberId, sender.logIndex(), nowNs);
                 log.onSnapshotDone(memberId, true);

@@ -26,6 +26,7 @@ class SnapshotPaceTest {
         run(2, false, rate -> 2);
 
         assertEquals(FULL_RATE, run(3, true, rate -> 8));
+        assertEquals(0, pace.limitedNs());
         assertFalse(pace.isLimited());
     }
 
@@ -50,7 +51,9 @@ class SnapshotPaceTest {
         run(2, false, latencyMs);
         run(3, true, latencyMs);
 
+        long limitedNs = pace.limitedNs();
         long rate = run(10, true, latencyMs);
+        assertEquals(TimeUnit.SECONDS.toNanos(10), pace.limitedNs() - limitedNs);
         assertTrue(rate > tolerated / 2 && rate < tolerated * 5 / 4, "bytes per second: " + rate);
         assertTrue(pace.isLimited());
 
