@@ -38,6 +38,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final PeerLink link;
     private final StateView state;
     private final List<MemberRecord> seedMembers;
+    private final long[] seedIds;
     private final LongArrayList connected = new LongArrayList();
     private final Long2ObjectHashMap<Moved> moved = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
@@ -60,6 +61,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         this.link = link;
         this.state = state;
         this.seedMembers = seedMembers;
+        seedIds = seedMembers.stream().mapToLong(MemberRecord::memberId).toArray();
         doWork(nowNs);
     }
 
@@ -264,7 +266,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     long[] seedIds() {
-        return seedMembers.stream().mapToLong(MemberRecord::memberId).toArray();
+        return seedIds.clone();
     }
 
     /** Maintained by the {@link IncarnationHandshake}. */
