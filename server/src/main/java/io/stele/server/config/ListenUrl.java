@@ -11,6 +11,7 @@ import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -121,5 +122,19 @@ public record ListenUrl(String host, int port, Scheme scheme) {
     public String toString() {
         String prefix = scheme.name().toLowerCase(Locale.ROOT) + "://";
         return isUnix() ? prefix + host : prefix + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Written out, because linking the generated methods of a process's first record delays the start. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ListenUrl url
+                && Objects.equals(host, url.host)
+                && port == url.port
+                && scheme == url.scheme;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(host, port, scheme);
     }
 }

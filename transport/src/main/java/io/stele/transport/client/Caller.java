@@ -41,4 +41,20 @@ public record Caller(String token, String certificateName, String address, boole
     public String toString() {
         return certificateName.isEmpty() ? address : address + " (CN " + certificateName + ")";
     }
+
+    /** Written out, because linking the generated methods of a process's first record delays a request. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Caller caller
+                && token.equals(caller.token)
+                && certificateName.equals(caller.certificateName)
+                && address.equals(caller.address)
+                && isPeerPort == caller.isPeerPort
+                && hasCertificate == caller.hasCertificate;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(token, certificateName, address, isPeerPort, hasCertificate);
+    }
 }
