@@ -130,6 +130,21 @@ stele_find_classpath() {
     stele_classpath=$found:$(<"$stele_root/$module/target/classpath.txt")
 }
 
+# The JVM opens and searches jars in order. Picocli's classes are too old for an AppCDS archive, and so are ours that
+# extend them, so these jars go first.
+stele_order_classpath() {
+    local jar first='' rest=''
+    local -a jars
+    IFS=: read -r -a jars <<<"$stele_classpath"
+    for jar in "${jars[@]}"; do
+        case ${jar##*/} in
+            *picocli-* | *stele-*) first+=:$jar ;;
+            *) rest+=:$jar ;;
+        esac
+    done
+    stele_classpath=${first#:}$rest
+}
+
 # AppCDS: the archive belongs to one build and one JVM, and is made by a training run where it is missing or old.
 # A JVM that refuses it starts without it, silently.
 stele_find_archive() {
@@ -184,6 +199,7 @@ stele_launch() {
     fi
     stele_build "$module"
     stele_find_classpath "$module"
+    stele_order_classpath
     stele_archive_flags=()
     if [[ -n ${STELE_TRAINING+set} ]]; then stele_find_archive "$module" "$main"; fi
     # Java encodes file names, and the arguments and environment of child processes, by the locale. The C locale would
