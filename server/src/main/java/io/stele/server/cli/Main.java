@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -88,8 +89,6 @@ public final class Main implements Callable<Integer> {
     /** Copies of the longest request that the gateway's budgets, the log and the replies can hold together. */
     private static final int REQUESTS_IN_DIRECT_MEMORY = 24;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Main.class);
-
     @Mixin
     private ServerOptions options;
 
@@ -116,10 +115,22 @@ public final class Main implements Callable<Integer> {
     public static void main(String[] args) {
         NameCache.disable();
         NativeLibraries.skipSystemSearch();
-        if (!Subcommands.isFirst(List.of(args))) {
-            ClientListeners.preloadFrontEnds(); // on another core, while this thread reads the flags
+        // Another core loads the logging or the gateway, while this thread reads the flags.
+        CompletableFuture<Logger> logging;
+        if (Subcommands.isFirst(List.of(args))) {
+            logging = CompletableFuture.supplyAsync(Main::log, task -> new Thread(task, "stele-log-setup").start());
+        } else {
+            logging = CompletableFuture.completedFuture(log());
+            ClientListeners.preloadFrontEnds();
         }
-        System.exit(run(args));
+        CommandLine commandLine = commandLine(List.of(args));
+        logging.join();
+        System.exit(run(commandLine, args));
+    }
+
+    /** The first call sets up the logging, which opens every jar. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(Main.class);
     }
 
     /** The command with all its flags and subcommands. */
@@ -163,7 +174,10 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command line and returns its exit code. */
     public static int run(String[] args) {
-        CommandLine commandLine = commandLine(List.of(args));
+        return run(commandLine(List.of(args)), args);
+    }
+
+    private static int run(CommandLine commandLine, String[] args) {
         String[] today = EtcdFlags.today(commandLine.getCommandSpec(), args);
         try {
             commandLine.setDefaultValueProvider(ServerOptions.defaults(System.getenv(), today));
@@ -259,30 +273,31 @@ public final class Main implements Callable<Integer> {
         LogSetup.level(config.logLevel());
         NativeLibraries.chooseDirectory(config.dataDirectory());
         logStart(config);
-        options.warnings().forEach(LOG::warn);
+        options.warnings().forEach(log()::warn);
         if (command.commandLine().getDefaultValueProvider() instanceof FlagDefaults defaults) {
-            defaults.warnings().forEach(LOG::warn);
+            defaults.warnings().forEach(log()::warn);
         }
         if (!ignored.isEmpty()) {
-            LOG.atLevel(ignored.stream().anyMatch(EtcdFlags::changesBehaviour) ? Level.WARN : Level.INFO)
+            log().atLevel(ignored.stream().anyMatch(EtcdFlags::changesBehaviour) ? Level.WARN : Level.INFO)
                     .log("ignoring etcd flags that have no effect in Stele: {}", String.join(" ", ignored));
         }
         for (String variable : EtcdFlags.unrecognized(System.getenv(), command)) {
-            LOG.warn("ignoring the unrecognized environment variable {}", variable);
+            log().warn("ignoring the unrecognized environment variable {}", variable);
         }
         return config;
     }
 
     /** Before the member waits for its cluster, so that the log of one that never gets ready has it too. */
     private static void logStart(ServerConfig config) {
+        Logger log = log();
         Runtime runtime = Runtime.getRuntime();
-        LOG.info(
+        log.info(
                 "starting Stele {} (etcd API {}) as member {}, data directory {}",
                 Version.NUMBER,
                 Version.ETCD_API,
                 config.name(),
                 config.dataDirectory().toAbsolutePath());
-        LOG.info(
+        log.info(
                 "Java {}, {} CPUs, heap limit {} MiB, direct memory limit {} MiB; heartbeat interval {} ms, election"
                         + " timeout {} ms",
                 Runtime.version(),
@@ -293,15 +308,15 @@ public final class Main implements Callable<Integer> {
                 config.electionTimeoutMs());
         long neededBytes = (long) REQUESTS_IN_DIRECT_MEMORY * config.maxRequestBytes();
         if (DirectMemory.limit() < neededBytes) {
-            LOG.warn(
+            log.warn(
                     "--max-request-bytes {} needs {} MiB of direct memory; concurrent large requests may stop this"
                             + " member: give it more memory, or lower the flag",
                     config.maxRequestBytes(),
                     neededBytes >> 20);
         }
-        LOG.info("client listeners {}, advertised as {}", config.listenClientUrls(), config.advertiseClientUrls());
+        log.info("client listeners {}, advertised as {}", config.listenClientUrls(), config.advertiseClientUrls());
         if (config.cluster().isListening()) {
-            LOG.info("peer listeners {} (TCP and UDP)", config.cluster().listenPeerUrls());
+            log.info("peer listeners {} (TCP and UDP)", config.cluster().listenPeerUrls());
         }
     }
 
@@ -323,7 +338,7 @@ public final class Main implements Callable<Integer> {
                     }
                 }
             } catch (UncheckedIOException e) {
-                LOG.error("stopping: {}", e.getMessage());
+                log().error("stopping: {}", e.getMessage());
                 exitCode = FAILED;
                 return exitCode;
             }
@@ -333,24 +348,24 @@ public final class Main implements Callable<Integer> {
                 // poll until the member has to stop
             }
             exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
-            LOG.info(reason(server));
+            log().info(reason(server));
             SystemdNotifier.send(notifySocket, "STOPPING=1");
         } catch (RuntimeException | Error e) {
             halt("shutdown", e);
         }
-        LOG.info("stopped");
+        log().info("stopped");
         return exitCode;
     }
 
     private static void announce(Server server, String notifySocket) {
-        LOG.info("serving client requests on {}", server.clientUrls());
+        log().info("serving client requests on {}", server.clientUrls());
         if (!server.httpUrls().isEmpty()) {
-            LOG.info("serving HTTP requests on {}", server.httpUrls());
+            log().info("serving HTTP requests on {}", server.httpUrls());
         }
         if (!server.metricsUrls().isEmpty()) {
-            LOG.info("serving health and metrics on {}", server.metricsUrls());
+            log().info("serving health and metrics on {}", server.metricsUrls());
         }
-        LOG.info(READY);
+        log().info(READY);
         SystemdNotifier.send(notifySocket, "READY=1");
     }
 
@@ -403,18 +418,19 @@ public final class Main implements Callable<Integer> {
 
     /** Halts at once: after a failed fsync, no code may run that could acknowledge, write or clean up. */
     private static void halt(String agent, Throwable cause) {
+        Logger log = log();
         UnsupportedVersionException unsupported = unsupportedVersion(cause);
         if (unsupported != null) {
-            LOG.error("stopping: {}", unsupported.getMessage());
+            log.error("stopping: {}", unsupported.getMessage());
         } else if (isOutOfResources(cause)) {
-            LOG.error(
+            log.error(
                     "stopping: {} ran out of file descriptors, threads or memory; the data is intact: raise the limit"
                             + " and restart: {}",
                     agent,
                     cause.toString(),
                     cause);
         } else {
-            LOG.error("stopping: {} failed: {}", agent, cause.toString(), cause);
+            log.error("stopping: {} failed: {}", agent, cause.toString(), cause);
         }
         LogSetup.close(); // other threads keep running meanwhile, but hit the same failure
         Runtime.getRuntime().halt(exitCode(cause));
