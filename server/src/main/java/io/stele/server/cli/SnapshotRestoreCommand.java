@@ -4,6 +4,7 @@ import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.server.config.ConfigException;
+import io.stele.server.platform.EvictionBehind;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +64,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         } else {
             try (SnapshotReader snapshot =
                     skipHashCheck ? SnapshotReader.open(file, false) : SnapshotReader.stream(file)) {
-                run(new SteleSnapshotSource(snapshot));
+                EvictionBehind eviction = new EvictionBehind(file, snapshot::consumedLength);
+                try (eviction) {
+                    run(new SteleSnapshotSource(snapshot));
+                }
             }
         }
         return 0;

@@ -70,6 +70,10 @@ public final class LinuxPageCache implements PageCacheControl {
     @Override
     public void evict(FileChannel channel, long position, long address, int length) {
         Libc.madvise(address, length, ADVICE_DONT_NEED);
+        evict(channel, position, length);
+    }
+
+    void evict(FileChannel channel, long position, long length) {
         Libc.posix_fadvise(descriptor(channel), position, length, ADVICE_DONT_NEED);
     }
 

@@ -3,16 +3,19 @@ package io.stele.server.platform;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StoredFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import org.agrona.BufferUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -22,6 +25,30 @@ import org.junit.jupiter.api.io.TempDir;
 final class LinuxPageCacheTest {
     @TempDir
     private Path directory;
+
+    @Test
+    @EnabledOnOs(
+            value = OS.LINUX,
+            architectures = {"amd64", "aarch64"})
+    void shouldEvictAFileBehindItsReader() throws IOException, InterruptedException {
+        assumeTrue(List.of("ext4", "xfs").contains(Files.getFileStore(directory).type()), "needs a disk's page cache");
+        assertTrue(LinuxPageCache.INSTANCE.load(true));
+        int length = 8 << 20;
+        Path file = Files.write(directory.resolve("snapshot"), new byte[length]);
+        CountDownLatch polls = new CountDownLatch(2); // the second follows the eviction
+        try (FileChannel channel = FileChannel.open(file)) {
+            channel.force(false);
+            EvictionBehind eviction = new EvictionBehind(file, () -> {
+                polls.countDown();
+                return length;
+            });
+            try (eviction) {
+                polls.await();
+            }
+
+            assertFalse(channel.map(FileChannel.MapMode.READ_ONLY, 0, length).isLoaded());
+        }
+    }
 
     @Test
     void shouldReadUnsyncedBytesOfARenamedFileDirectly() {

@@ -30,6 +30,7 @@ final class SnapshotFile implements SnapshotInput {
     private final FileChannel channel;
     private CompletableFuture<byte[]> digest;
     private volatile long position;
+    private volatile long hashedLength = Long.MAX_VALUE;
     private volatile boolean isDigestAwaited;
 
     SnapshotFile(Path file) throws IOException {
@@ -50,8 +51,14 @@ final class SnapshotFile implements SnapshotInput {
     /** From then on, {@link #digest} may be called at any position. */
     void startHashing() throws IOException {
         long length = channel.size() - SnapshotDescriptor.HASH_LENGTH;
+        hashedLength = 0;
         digest = CompletableFuture.supplyAsync(
                 () -> hash(length), task -> SnapshotInput.hashThread(task).start());
+    }
+
+    /** The offset that both threads have passed. Any thread. */
+    long consumedLength() {
+        return Math.min(position, hashedLength);
     }
 
     private byte[] hash(long length) {
@@ -67,6 +74,7 @@ final class SnapshotFile implements SnapshotInput {
                 throw new UncheckedIOException(e);
             }
             sha256.update(block.flip());
+            hashedLength = at + block.limit();
         }
         return sha256.digest();
     }

@@ -167,6 +167,11 @@ public final class SnapshotReader implements AutoCloseable {
         return header;
     }
 
+    /** The offset in the file before which nothing will be read again; 0 for a stream. Any thread. */
+    public long consumedLength() {
+        return in instanceof SnapshotFile source ? source.consumedLength() : 0;
+    }
+
     /** The first bytes of the hash, to identify a snapshot; 0 if it has none. */
     public int shortHash() {
         return hash == null ? 0 : new UnsafeBuffer(hash).getInt(0, ByteOrder.BIG_ENDIAN);
