@@ -41,7 +41,7 @@ public final class SnapshotReader implements AutoCloseable {
         this.header = header;
         this.hash = hash;
         this.hashCheck = hashCheck;
-        chunkBytes = in.allocate(SnapshotDescriptor.BLOCK_LENGTH);
+        chunkBytes = in.allocate(SnapshotDescriptor.BLOCK_LENGTH).limit(0);
         chunk = new UnsafeBuffer(chunkBytes);
     }
 
@@ -180,7 +180,7 @@ public final class SnapshotReader implements AutoCloseable {
     /** Reads the next chunk. Returns false at the END chunk. */
     public boolean next() {
         try {
-            readFully(chunkBytes.clear().limit(SnapshotDescriptor.CHUNK_HEADER_LENGTH));
+            readFully(chunkBytes.compact().limit(SnapshotDescriptor.CHUNK_HEADER_LENGTH));
             chunkType = SnapshotDescriptor.chunkType(chunk, 0);
             chunkLength = SnapshotDescriptor.chunkLength(chunk, 0);
             if (chunkType < SnapshotDescriptor.ENTRIES
@@ -189,13 +189,7 @@ public final class SnapshotReader implements AutoCloseable {
                     || chunkLength > SnapshotDescriptor.CHUNK_LENGTH_MAX) {
                 throw damaged();
             }
-            int whole = SnapshotDescriptor.CHUNK_HEADER_LENGTH + chunkLength;
-            if (chunk.capacity() < whole) {
-                chunkBytes =
-                        in.allocate(whole + Math.min(whole, SPARE_LENGTH_MAX)).put(chunkBytes.flip());
-                chunk.wrap(chunkBytes);
-            }
-            readFully(chunkBytes.limit(whole));
+            readBody();
         } catch (IOException e) {
             throw unreadable(file, e);
         }
@@ -207,6 +201,22 @@ public final class SnapshotReader implements AutoCloseable {
             checkRunningHash();
         }
         return chunkType != SnapshotDescriptor.END;
+    }
+
+    /** Also reads what there is of the next chunk's header, to save a system call, and leaves that remaining. */
+    private void readBody() throws IOException {
+        int whole = SnapshotDescriptor.CHUNK_HEADER_LENGTH + chunkLength;
+        int wanted = whole + (chunkType == SnapshotDescriptor.END ? 0 : SnapshotDescriptor.CHUNK_HEADER_LENGTH);
+        if (chunk.capacity() < wanted) {
+            chunkBytes =
+                    in.allocate(wanted + Math.min(wanted, SPARE_LENGTH_MAX)).put(chunkBytes.flip());
+            chunk.wrap(chunkBytes);
+        }
+        in.read(chunkBytes.limit(wanted));
+        if (chunkBytes.position() < whole) {
+            throw new EOFException();
+        }
+        chunkBytes.flip().position(whole);
     }
 
     private void readFully(ByteBuffer target) throws IOException {
