@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class ExtentBatch {
     private static final int BYTES_MAX = 512 * 1024;
 
-    /** A range is long if it fills this part of a batch. */
+    /** A long range fills at least an eighth of a batch. */
     private static final int LONG_RANGES_MAX = 8;
 
     private static final class Range {

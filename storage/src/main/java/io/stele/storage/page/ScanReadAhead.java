@@ -10,7 +10,7 @@ import java.util.List;
  * {@link ExtentBatch}. It begins when the store is cold, and continues until the view is closed. Node thread.
  */
 final class ScanReadAhead {
-    /** A scan reads further than it needs now only below this many steps, and this many buffers of all scans. */
+    /** Read-ahead stops at this many steps of one scan, or buffers of all. The next chunk is always read. */
     static final int STEPS_MAX = 8;
 
     /** About a second. The pages of a scan that has paused for longer may have been evicted. */
