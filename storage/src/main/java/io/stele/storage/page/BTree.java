@@ -53,7 +53,7 @@ public final class BTree {
         this.root = root;
         this.path = new TreePath(pages, root);
         this.writer = new TreeWriter(store, root, path, pageBytes);
-        this.appender = new LeafAppender(store, root, path);
+        this.appender = new LeafAppender(store, root, path, writer);
         this.shrinker = new TreeShrinker(store, root, path, writer);
         this.cursor = new Cursor(pages, root, null);
         this.usableBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;

@@ -1,14 +1,16 @@
 package io.stele.storage.page;
 
+import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
+import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
 import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
 
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Fills the last leaf of a tree during a bulk load, whose keys ascend. The path to that leaf has been verified and
- * stays open for rewriting, so an entry needs no search, no checksum and no reservation. Every other entry, including
- * the first of each leaf, goes through the {@link TreeWriter}.
+ * Fills the last leaf of a tree during a bulk load, whose keys ascend, and adds the next leaf when that is full. The
+ * path has been verified and stays open for rewriting, so an entry needs no search, no checksum and no reservation.
+ * Every other entry, including one that needs a new branch, goes through the {@link TreeWriter}.
  */
 final class LeafAppender {
     private static final long CLOSED = -1;
@@ -17,13 +19,15 @@ final class LeafAppender {
     private final Pages pages;
     private final TreeRoot root;
     private final TreePath path;
+    private final TreeWriter writer;
 
     /** The {@link Pages#rewriteRound} in which the path was opened. */
     private long round = CLOSED;
 
     private int entryBytesMax;
 
-    LeafAppender(PageStore store, TreeRoot root, TreePath path) {
+    LeafAppender(PageStore store, TreeRoot root, TreePath path, TreeWriter writer) {
+        this.writer = writer;
         this.store = store;
         this.root = root;
         this.path = path;
@@ -41,11 +45,17 @@ final class LeafAppender {
         }
     }
 
-    /** Returns false, and changes nothing, unless the key follows all others and the open leaf has room. */
+    /** Returns false, and changes nothing, unless the key follows all others and the open path has room. */
     boolean tryAppend(SearchKey key, DirectBuffer value, int offset, int length, int flags) {
-        if (round != pages.rewriteRound() || !hasRoom(key, length) || !path.tryFollow(key)) {
+        int bytes = TreeWriter.entryBytes(key.length(), length);
+        boolean isOpen = round == pages.rewriteRound() && path.isAppending() && bytes <= entryBytesMax;
+        boolean fits = isOpen && bytes <= gap(path.leaf(), LEAF_SLOT_BYTES);
+        if (!(fits || (isOpen && canAddLeaf(key))) || !path.tryFollow(key)) {
             round = CLOSED;
             return false;
+        }
+        if (!fits) {
+            addLeaf(key);
         }
         store.noteMutation();
         int leaf = path.leaf();
@@ -61,11 +71,34 @@ final class LeafAppender {
         return true;
     }
 
-    private boolean hasRoom(SearchKey key, int valueLength) {
-        int bytes = TreeWriter.entryBytes(key.length(), valueLength);
-        return path.isAppending()
-                && bytes <= entryBytesMax
-                && bytes <= Page.gap(path.buffers[path.leaf()], path.offsets[path.leaf()], LEAF_SLOT_BYTES);
+    private int gap(int depth, int stride) {
+        return Page.gap(path.buffers[depth], path.offsets[depth], stride);
+    }
+
+    /** Whether the leaf has the usual length, and its parent has room for any prefix of the key. */
+    private boolean canAddLeaf(SearchKey key) {
+        int parent = path.leaf() - 1;
+        int bytes = ENTRY_KEY + key.length() + BRANCH_SLOT_BYTES;
+        return parent >= 0
+                && writer.bytesOf(path.leaf()) == writer.pageBytes()
+                && bytes <= gap(parent, BRANCH_SLOT_BYTES)
+                && bytes <= TreeWriter.entryBytesMax(1, writer.bytesOf(parent));
+    }
+
+    /** Moves the path to a new, empty leaf. On a full disk, it throws before the tree has changed. */
+    private void addLeaf(SearchKey key) {
+        int block = writer.newPage(0, writer.pageBytes());
+        int leaf = path.leaf();
+        int separatorLength =
+                Page.separatorLength(path.buffers[leaf], path.offsets[leaf], key.bytes(), 0, key.length());
+        pages.finishRewrite(path.blocks[leaf]);
+        UnsafeBuffer b = path.buffers[leaf - 1];
+        int p = path.offsets[leaf - 1];
+        int index = Page.count(b, p);
+        Page.insert(b, p, index, key.bytes(), 0, separatorLength, 0);
+        Page.child(b, p, index, block);
+        Page.weight(b, p, index, 0);
+        path.enterAddedLeaf(index, block);
     }
 
     private void addWeight() {

@@ -272,6 +272,12 @@ final class Page {
         return p + offset + ENTRY_KEY + keyLength;
     }
 
+    /** The shortest prefix of a later key that still follows all keys of this leaf. It keeps branches small. */
+    static int separatorLength(UnsafeBuffer b, int p, UnsafeBuffer key, int keyOffset, int keyLength) {
+        int last = entry(b, p, LEAF_SLOT_BYTES, count(b, p) - 1);
+        return 1 + SearchKey.commonPrefix(key, keyOffset, keyLength, b, last + ENTRY_KEY, keyLength(b, last));
+    }
+
     static void flags(UnsafeBuffer b, int p, int index, int flags) {
         int slot = slot(p, LEAF_SLOT_BYTES, index);
         b.putInt(slot + SLOT_WORD, (b.getInt(slot + SLOT_WORD) & OFFSET_MASK) | flags);

@@ -244,6 +244,12 @@ final class Pages {
         }
     }
 
+    /** Updates the sector checksums of one page that is being rewritten, and that no open path leads to. */
+    void finishRewrite(int block) {
+        rewriting.fastUnorderedRemoveInt(block);
+        guard.wrap(block).updateAll();
+    }
+
     boolean isInBatch() {
         return isInBatch;
     }

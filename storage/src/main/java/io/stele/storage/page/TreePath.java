@@ -160,6 +160,14 @@ final class TreePath {
         return follows;
     }
 
+    /** Continues to append in a new last leaf, which has the same parent as the previous one. */
+    void enterAddedLeaf(int indexInParent, int block) {
+        indexes[leaf() - 1] = indexInParent;
+        set(leaf(), block);
+        root.lastLeaf = block;
+        isAppending = true;
+    }
+
     /** A page of the tree was added or freed, so another leaf may be the last one. */
     void onShapeChanged() {
         root.lastLeaf = 0;

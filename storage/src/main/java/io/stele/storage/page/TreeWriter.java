@@ -400,11 +400,7 @@ final class TreeWriter {
         int first = Page.entry(rb, rp, stride, 0);
         int keyLength = Page.keyLength(rb, first);
         if (level == 0) {
-            // The shortest key that still tells the two leaves apart keeps branches small.
-            int last = Page.entry(b, p, stride, Page.count(b, p) - 1);
-            keyLength = 1
-                    + SearchKey.commonPrefix(
-                            rb, first + ENTRY_KEY, keyLength, b, last + ENTRY_KEY, Page.keyLength(b, last));
+            keyLength = Page.separatorLength(b, p, rb, first + ENTRY_KEY, keyLength);
         }
         long weight = Page.weightOf(rb, rp, level, 0, Page.count(rb, rp));
         if (depth == 0) {

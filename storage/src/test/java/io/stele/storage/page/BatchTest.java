@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.StorageException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -70,6 +71,39 @@ final class BatchTest {
         }
         model.count(tree, key(KEYS / 2), null);
         assertIntact();
+    }
+
+    /** Neighbours differ only in their last bytes, so separators are long, and some need longer branches. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100, 700, 3000})
+    void shouldBulkLoadKeysOfAnyLength(int paddingMax) {
+        Random random = new Random(paddingMax);
+        store.expectBulkLoad();
+        store.beginBatch();
+        for (int group = 0; group < 150; group++) {
+            int length = Integer.BYTES + 1 + random.nextInt(paddingMax);
+            for (int i = 0; i < 30; i++) {
+                byte[] key = Arrays.copyOf(key(group), length);
+                key[length - 1] = (byte) i;
+                model.put(tree, key, new byte[random.nextInt(300)], random.nextBoolean());
+            }
+        }
+        for (byte[] key : model.entries().keySet()) {
+            model.get(tree, key);
+        }
+        model.count(tree, key(70), null);
+        assertIntact();
+    }
+
+    @Test
+    void shouldDetectAByteThatChangesInAFullLeafDuringABulkLoad() {
+        store.expectBulkLoad();
+        putInBatch(1000);
+        assertTrue(tree.get(new UnsafeBuffer(key(700)), 0, Integer.BYTES, slice));
+        new UnsafeBuffer(slice.buffer()).putByte(slice.offset(), (byte) 1);
+
+        StorageException failure = assertThrows(StorageException.class, store::checkpoint);
+        assertEquals(StorageException.Kind.CORRUPT, failure.kind());
     }
 
     @Test
