@@ -30,6 +30,7 @@ public final class BulkLoad implements AutoCloseable {
     public BulkLoad(PageStore store) {
         this.store = store;
         store.expectBulkLoad();
+        store.space().expectManyValues();
         CompletableFuture<Void> written = new CompletableFuture<>();
         CompletableFuture<Void> synced = new CompletableFuture<>();
         ended = CompletableFuture.allOf(written, synced);

@@ -32,6 +32,7 @@ final class FileSpace {
     /** Steps kept ready while the store grows: as many as it used between the last two checkpoints. */
     private int lead = 1;
 
+    private int valueLeadMin;
     private boolean nearEnd;
     private boolean onlyRemovals;
     private volatile int stepsWanted;
@@ -61,9 +62,15 @@ final class FileSpace {
         expectedGrowth = Math.min(bytes, file.length()); // the estimate only prevents truncation
     }
 
+    /** Keeps several regions ready for values, where no checkpoint measures how fast the store grows. */
+    void expectManyValues() {
+        valueLeadMin = LEAD_MAX; // well above the put headroom, which values may not take
+    }
+
     /** Called for each allocation. */
     void noteAllocated(int block, int count, boolean isForPages) {
-        int wanted = (count > regionBlocks ? block + count - 1 : block) / stepBlocks + 1 + lead;
+        int ahead = isForPages ? lead : Math.max(lead, valueLeadMin);
+        int wanted = (count > regionBlocks ? block + count - 1 : block) / stepBlocks + 1 + ahead;
         if (wanted > map.capacity() / stepBlocks) {
             nearEnd = true;
             if (stepsWanted < wanted) {
