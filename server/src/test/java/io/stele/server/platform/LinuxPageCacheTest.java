@@ -51,6 +51,22 @@ final class LinuxPageCacheTest {
     }
 
     @Test
+    @EnabledOnOs(
+            value = OS.LINUX,
+            architectures = {"amd64", "aarch64"})
+    void shouldWriteNoZerosToAShortFileThatWillGrow() {
+        assertTrue(LinuxPageCache.INSTANCE.load(true));
+        try (DiskFileStore files = DiskFileStore.open(directory).pageCache(LinuxPageCache.INSTANCE);
+                StoredFile file = files.create("incoming", 4096)) {
+            file.expectRandomReads();
+            assertEquals(4096, file.reserve(8192));
+            file.expectGrowth();
+            assertEquals(0, file.reserve(1 << 20));
+            assertEquals(1 << 20, file.length());
+        }
+    }
+
+    @Test
     void shouldReadUnsyncedBytesOfARenamedFileDirectly() {
         byte[] bytes = new byte[4 * StoredFile.DIRECT_ALIGNMENT];
         new SplittableRandom(1).nextBytes(bytes);

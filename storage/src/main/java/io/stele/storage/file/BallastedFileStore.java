@@ -141,6 +141,11 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
+        public void expectGrowth() {
+            file.expectGrowth();
+        }
+
+        @Override
         public void expectRandomReads() {
             file.expectRandomReads();
         }

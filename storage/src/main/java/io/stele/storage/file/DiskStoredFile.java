@@ -44,6 +44,7 @@ final class DiskStoredFile implements StoredFile {
 
     private final PageCacheControl cache;
     private volatile boolean expectsRandomReads;
+    private volatile boolean expectsGrowth;
     private volatile boolean isReadAheadOff;
 
     /** Mappings that were made before read-ahead was turned off. */
@@ -93,7 +94,7 @@ final class DiskStoredFile implements StoredFile {
     @Override
     public long reserve(long newLength) {
         long added = newLength - length;
-        if (isReadAheadOff && added > 0 && cache.allocate(growth, length, added)) {
+        if (expectsRandomReads && disableReadAhead(false) && added > 0 && cache.allocate(growth, length, added)) {
             lengthenTo(newLength);
             return 0;
         }
@@ -230,9 +231,14 @@ final class DiskStoredFile implements StoredFile {
         disableReadAhead(true);
     }
 
+    @Override
+    public void expectGrowth() {
+        expectsGrowth = true;
+    }
+
     /** Returns whether read-ahead is off. A file that is growing must not wait for the system calls to load. */
     private boolean disableReadAhead(boolean mayWait) {
-        if (!isReadAheadOff && length >= RANDOM_LENGTH_MIN && cache.load(mayWait)) {
+        if (!isReadAheadOff && (expectsGrowth || length >= RANDOM_LENGTH_MIN) && cache.load(mayWait)) {
             cache.disableReadAhead(channel);
             isReadAheadOff = true;
         }

@@ -38,6 +38,9 @@ public interface StoredFile extends AutoCloseable {
     /** From now on reads and new mappings should bring in only what they touch; see {@link #prefetch}. */
     default void expectRandomReads() {}
 
+    /** The file will soon be long, so {@link #expectRandomReads} and {@link #reserve} already treat it as such. */
+    default void expectGrowth() {}
+
     /** A count that changes whenever the calling thread has waited for a disk read; constant where that is unknown. */
     default long blockingReads() {
         return 0;

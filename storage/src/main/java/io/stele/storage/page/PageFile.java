@@ -279,6 +279,11 @@ final class PageFile implements AutoCloseable {
         }
     }
 
+    /** See {@link StoredFile#expectGrowth}. */
+    void expectGrowth() {
+        file.expectGrowth();
+    }
+
     /** See {@link StoredFile#isReadable}. */
     boolean isReadable(int block, int length) {
         return file.isReadable((long) block * meta.blockBytes, length);

@@ -272,6 +272,7 @@ public final class PageStore implements AutoCloseable {
     public void expectBulkLoad() {
         isBulkLoad = true;
         dirty.useWholeRegions();
+        file.expectGrowth();
     }
 
     boolean isBulkLoad() {
