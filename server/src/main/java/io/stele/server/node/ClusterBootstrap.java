@@ -46,7 +46,8 @@ public final class ClusterBootstrap {
 
     /** Turns a directory that holds a finished state into a member's data directory. */
     public void complete(FileStore files, String memberName) {
-        MemberDirectory.complete(
-                files, identity(memberName), StateBootstrap.LOG_INDEX, StateBootstrap.TERM, FeatureLevel.BASE);
+        try (MemberDirectory directory = new MemberDirectory(files, Runnable::run)) {
+            directory.complete(identity(memberName), StateBootstrap.LOG_INDEX, StateBootstrap.TERM, FeatureLevel.BASE);
+        }
     }
 }

@@ -97,9 +97,10 @@ public final class SnapshotRestore {
     }
 
     private Result fill(DiskFileStore files, Path directory) {
-        try (PageStore store = PageStore.open(files, new PageStoreContext())) {
-            NativeLibraries.chooseDirectory(directory);
-            LinuxPageCache.INSTANCE.load(false); // for fallocate
+        NativeLibraries.chooseDirectory(directory);
+        LinuxPageCache.INSTANCE.load(false); // for fallocate
+        try (PageStore store = PageStore.open(files, new PageStoreContext());
+                MemberDirectory member = new MemberDirectory(files, task -> new Thread(task, "stele-space").start())) {
             BulkLoad writer = new BulkLoad(store);
             try (writer) {
                 snapshot.load(store);
@@ -111,8 +112,7 @@ public final class SnapshotRestore {
             store.checkpoint();
             LinuxPageCache.INSTANCE.load(true); // an exit during the load would leave a temporary file
             MachineMetadata metadata = new MachineMetadata(store.userMetadata());
-            MemberDirectory.complete(
-                    files, identity, metadata.appliedIndex(), metadata.appliedTerm(), metadata.featureLevel());
+            member.complete(identity, metadata.appliedIndex(), metadata.appliedTerm(), metadata.featureLevel());
             return new Result(identity, store.tree(TreeIds.KEYS).entryCount(), metadata.revision());
         }
     }
