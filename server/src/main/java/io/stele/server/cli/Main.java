@@ -113,22 +113,26 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
-        NameCache.disable();
-        NativeLibraries.skipSystemSearch();
-        // Another core loads the logging or the gateway, while this thread reads the flags.
-        CompletableFuture<Logger> logging;
-        if (Subcommands.isFirst(List.of(args))) {
-            logging = CompletableFuture.supplyAsync(Main::log, task -> new Thread(task, "stele-log-setup").start());
-        } else {
-            logging = CompletableFuture.completedFuture(log());
-            ClientListeners.preloadFrontEnds();
-        }
+        boolean isServer = !Subcommands.isFirst(List.of(args));
+        CompletableFuture<Void> prepared =
+                CompletableFuture.runAsync(() -> prepare(isServer), task -> new Thread(task, "stele-set-up").start());
+        System.setProperty("picocli.converters.excludes", "java.sql.*"); // no flag needs those classes
         CommandLine commandLine = commandLine(List.of(args));
-        logging.join();
+        prepared.join();
         System.exit(run(commandLine, args));
     }
 
-    /** The first call sets up the logging, which opens every jar. */
+    /** Whichever of these comes first opens every jar, so they run beside the thread that reads the flags. */
+    private static void prepare(boolean isServer) {
+        NameCache.disable();
+        NativeLibraries.skipSystemSearch();
+        LoggerFactory.getILoggerFactory();
+        if (isServer) {
+            ClientListeners.preloadFrontEnds();
+        }
+    }
+
+    /** Not a constant, which would set up the logging before {@link #main} begins. */
     private static Logger log() {
         return LoggerFactory.getLogger(Main.class);
     }
