@@ -18,7 +18,9 @@
 
 set -euo pipefail
 
-stele_root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
+stele_root=$(readlink -f "${BASH_SOURCE[0]}")
+stele_root=${stele_root%/*/*}
+stele_root=${stele_root:-/}
 stele_modules=(membership consensus storage index transport machine backup server client ctl gateway simulator perf)
 
 stele_die() {
@@ -62,9 +64,9 @@ stele_stale() {
     local module=$1 classpath=$stele_root/$1/target/classpath.txt other
     [[ -s $classpath ]] || { echo "first run"; return; }
     if [[ ${STELE_NO_BUILD:-} == 1 ]]; then return; fi
-    if grep -q "stele-" "$classpath" && ! grep -q -F "$stele_root/" "$classpath"; then echo "moved"; return; fi
     local jars inputs=("$stele_root/pom.xml")
     jars=$(<"$classpath")
+    if [[ $jars == *stele-* && $jars != *"$stele_root/"* ]]; then echo "moved"; return; fi
     for other in "${stele_modules[@]}"; do
         if [[ $other == "$module" || $jars == *"/stele-$other-"* ]]; then
             inputs+=("$stele_root/$other"/{pom.xml,src/main,src/sim})
@@ -130,15 +132,17 @@ stele_find_classpath() {
     stele_classpath=$found:$(<"$stele_root/$module/target/classpath.txt")
 }
 
-# The JVM opens and searches jars in order. Picocli's classes are too old for an AppCDS archive, and so are ours that
-# extend them, so these jars go first.
+# The JVM opens and searches jars in order, so ours go first. Picocli's classes are too old for an AppCDS archive. From
+# the boot class path they load without the slow verifier for old classes, and without waiting for other jars to open.
 stele_order_classpath() {
     local jar first='' rest=''
     local -a jars
+    stele_boot_flag=
     IFS=: read -r -a jars <<<"$stele_classpath"
     for jar in "${jars[@]}"; do
         case ${jar##*/} in
-            *picocli-* | *stele-*) first+=:$jar ;;
+            *picocli-*) stele_boot_flag=-Xbootclasspath/a:$jar rest+=:$jar ;; # child JVMs copy the class path
+            *stele-*) first+=:$jar ;;
             *) rest+=:$jar ;;
         esac
     done
@@ -148,7 +152,7 @@ stele_order_classpath() {
 # AppCDS: the archive belongs to one build and one JVM, and is made by a training run where it is missing or old.
 # A JVM that refuses it starts without it, silently.
 stele_find_archive() {
-    local module=$1 main=$2 archive other classpath=$stele_classpath
+    local module=$1 main=$2 archive other classpath=$stele_classpath boot_flag=$stele_boot_flag
     stele_archive_flags=(-Xshare:auto -Xlog:disable "-Xlog:all=error:stderr" "-Xlog:cds*=off:stderr")
     archive=$stele_root/$module/target/cds/${main##*.}-$stele_java_version.jsa
     if [[ -d $stele_root/lib ]]; then
@@ -158,6 +162,7 @@ stele_find_archive() {
             # records paths through a file descriptor, which are the same wherever the tarball is unpacked.
             [[ -e /proc/self/fd/19 ]] || exec 19<"$stele_root/lib"
             classpath=${classpath//"$stele_root/lib/"//proc/self/fd/19/}
+            boot_flag=${boot_flag/"$stele_root/lib/"//proc/self/fd/19/}
         elif [[ $stele_root/lib -nt ${archive%/*} ]]; then
             rm -f "$archive" 2>/dev/null || true
         fi
@@ -172,7 +177,7 @@ stele_find_archive() {
         # Remove the temporary archives of killed training runs.
         find "${archive%/*}" -name "${archive##*/}.*" -mmin +2 -delete 2>/dev/null || true
         "$stele_java" -XX:ArchiveClassesAtExit="$archive.$$" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
-            -cp "$classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
+            ${boot_flag:+"$boot_flag"} -cp "$classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
             mv -f "$archive.$$" "$archive" || rm -f "$archive.$$"
     fi
     if [[ -f $archive ]]; then stele_archive_flags+=("-XX:SharedArchiveFile=$archive"); fi
@@ -208,5 +213,5 @@ stele_launch() {
         C | POSIX) if [[ -n ${LC_ALL:-} ]]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi ;;
     esac
     exec "$stele_java" ${stele_archive_flags[@]+"${stele_archive_flags[@]}"} "${stele_flags[@]}" \
-        -Dstele.home="$stele_root" -cp "$stele_classpath" "$main" "$@"
+        -Dstele.home="$stele_root" ${stele_boot_flag:+"$stele_boot_flag"} -cp "$stele_classpath" "$main" "$@"
 }
