@@ -2,6 +2,7 @@ package io.stele.client;
 
 import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 
+import io.stele.client.internal.OrderedWrites;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
@@ -36,6 +37,9 @@ abstract class Call<T> implements ReplyHandler {
     DedupSessions.DedupSession dedupSession;
 
     int dedupSlot;
+
+    /** The series that this write belongs to, or null. */
+    final OrderedWrites series;
 
     /** Keep-alives and logins use reserved slots when a connection is full. */
     boolean hasPriority;
@@ -77,6 +81,7 @@ abstract class Call<T> implements ReplyHandler {
         this.client = client;
         this.request = new HeapBuffer(request);
         this.isWrite = isWrite;
+        series = isWrite ? OrderedWrites.claim() : null;
         future = client.newFuture();
     }
 

@@ -232,7 +232,7 @@ public final class ClientContext {
 
     /**
      * Whether the cluster deduplicates this client's writes, so that a write whose reply was lost can be retried and is
-     * still applied once. Default: the value of {@link #cluster}.
+     * still applied once. Default: the value of {@link #cluster}. Recipes deduplicate some writes in any case.
      */
     public ClientContext exactlyOnce(boolean value) {
         isExactlyOnce = value;

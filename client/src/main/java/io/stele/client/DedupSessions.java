@@ -4,6 +4,7 @@ import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.ReplyReader.OpenedSession;
+import io.stele.client.internal.OrderedWrites;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
@@ -19,7 +20,9 @@ import io.stele.transport.codec.TxnRequestDecoder;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.IntArrayList;
 
@@ -57,23 +60,32 @@ final class DedupSessions {
         }
     }
 
+    private record Slot(DedupSession session, int index) {}
+
     private final SteleClient client;
+    private final boolean isExactlyOnce;
     private final int sessionsMax;
-    private final SecureRandom random = new SecureRandom();
     private final List<DedupSession> sessions = new ArrayList<>();
     private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
     private boolean isOpening;
+
+    /** The slot of each series whose last write failed. */
+    private final Map<OrderedWrites, Slot> kept = new HashMap<>();
 
     /** Whether the server does not support sessions. */
     private boolean isUnsupported;
 
     DedupSessions(SteleClient client, ClientContext context) {
         this.client = client;
+        isExactlyOnce = context.isExactlyOnce();
         sessionsMax = 1 + context.inFlightMax * context.connectionCount / 64;
     }
 
-    /** Whether a request is a write that can be deduplicated. */
-    static boolean appliesTo(Call<?> call) {
+    /** Whether a request is a write that is to be deduplicated. */
+    boolean appliesTo(Call<?> call) {
+        if (!isExactlyOnce && call.series == null) {
+            return false;
+        }
         return switch (RequestFrame.templateId(call.request, 0)) {
             case PutRequestDecoder.TEMPLATE_ID,
                     DeleteRangeRequestDecoder.TEMPLATE_ID,
@@ -116,29 +128,55 @@ final class DedupSessions {
     }
 
     private boolean take(Call<?> call) {
+        Slot own = call.series == null ? null : kept.remove(call.series);
+        if (own != null && !own.session.isLost) { // the cluster rejects every write of a lost session
+            number(call, own.session, own.index);
+            return true;
+        }
         for (int i = sessions.size() - 1; i >= 0; i--) {
             DedupSession session = sessions.get(i);
             if (!session.free.isEmpty()) {
-                int slot = session.free.popInt();
-                call.dedupSession = session;
-                call.dedupSlot = slot;
-                call.request.putLong(SESSION_OFFSET, session.id, LITTLE_ENDIAN);
-                call.request.putLong(SEQUENCE_OFFSET, session.nextSequences[slot], LITTLE_ENDIAN);
-                session.nextSequences[slot] += session.nextSequences.length;
+                number(call, session, session.free.popInt());
                 return true;
             }
         }
         return false;
     }
 
+    private static void number(Call<?> call, DedupSession session, int slot) {
+        call.dedupSession = session;
+        call.dedupSlot = slot;
+        call.request.putLong(SESSION_OFFSET, session.id, LITTLE_ENDIAN);
+        call.request.putLong(SEQUENCE_OFFSET, session.nextSequences[slot], LITTLE_ENDIAN);
+        session.nextSequences[slot] += session.nextSequences.length;
+    }
+
+    /** Keeps the slot of a failed write for the next write of its series. */
+    synchronized void keep(Call<?> call) {
+        if (call.dedupSession != null) {
+            kept.put(call.series, new Slot(call.dedupSession, call.dedupSlot));
+            call.dedupSession = null;
+        }
+    }
+
+    /** Frees the slot that a series has kept. Returns the waiting write that got the slot, or null. */
+    synchronized Call<?> release(OrderedWrites series) {
+        Slot slot = kept.remove(series);
+        return slot == null ? null : free(slot.session, slot.index);
+    }
+
     /** Frees the slot of a write that will not be sent again. Returns the waiting write that got the slot, or null. */
     synchronized Call<?> release(Call<?> call) {
         DedupSession session = call.dedupSession;
         call.dedupSession = null;
-        if (session == null || session.isLost) {
+        return session == null ? null : free(session, call.dedupSlot);
+    }
+
+    private Call<?> free(DedupSession session, int slot) {
+        if (session.isLost) {
             return null;
         }
-        session.free.addInt(call.dedupSlot);
+        session.free.addInt(slot);
         Call<?> next = waiting.poll();
         if (next != null) {
             take(next);
@@ -178,7 +216,7 @@ final class DedupSessions {
     }
 
     private void open() {
-        byte[] request = client.writer().openSession(random.nextLong());
+        byte[] request = client.writer().openSession(new SecureRandom().nextLong());
         Call<OpenedSession> call = new Call<>(client, request, false) {
             // Not a write, so it is retried: a duplicate session is harmless.
             @Override

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.internal.Background;
+import io.stele.client.internal.OrderedWrites;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
@@ -48,7 +49,7 @@ final class Dispatcher {
         this.dialer = dialer;
         this.connectionSlots = connectionSlots;
         backlog = new Backlog(this, context.requestTimeoutNs);
-        dedupSessions = context.isExactlyOnce() ? new DedupSessions(client, context) : null;
+        dedupSessions = new DedupSessions(client, context);
     }
 
     void admit(Call<?> call) {
@@ -80,7 +81,7 @@ final class Dispatcher {
 
     /** Numbers a write if necessary and sends the request. Returns false if there is no capacity. */
     boolean dispatch(Call<?> call) {
-        if (dedupSessions == null || isClosed || call.dedupSession != null || !DedupSessions.appliesTo(call)) {
+        if (!dedupSessions.appliesTo(call) || isClosed || call.dedupSession != null) {
             return send(call, false);
         }
         if (!dedupSessions.hasRoom()) {
@@ -253,7 +254,7 @@ final class Dispatcher {
         }
         long nowNs = System.nanoTime();
         List<Call<?>> late = new ArrayList<>();
-        boolean mustWatch = dedupSessions != null && dedupSessions.expire(nowNs, late);
+        boolean mustWatch = dedupSessions.expire(nowNs, late);
         for (int i = parked.size(); i > 0; i--) {
             Call<?> call = parked.poll();
             if (call != null && call.isOver(nowNs)) {
@@ -340,16 +341,29 @@ final class Dispatcher {
         });
     }
 
-    /** The request will not be sent again, so a waiting write can take its session slot. */
+    /** The request will not be sent again, so its series or a waiting write can take its session slot. */
     void settled(Call<?> call, boolean hasFailed) {
         if (!hasFailed && !call.hasPriority) {
             backlog.onProgress();
+        }
+        OrderedWrites series = call.series;
+        if (hasFailed && series != null) {
+            dedupSessions.keep(call);
+            series.onEnd(() -> freeSlot(series));
+            return;
         }
         Call<?> next = call.dedupSession == null ? null : dedupSessions.release(call);
         if (next != null && hasFailed) {
             submitSoon(next); // thousands may fail in a chain, which must not recurse
         } else if (next != null) {
             submit(next);
+        }
+    }
+
+    private void freeSlot(OrderedWrites series) {
+        Call<?> next = dedupSessions.release(series);
+        if (next != null) {
+            submitSoon(next);
         }
     }
 
@@ -372,7 +386,7 @@ final class Dispatcher {
     /** Closes the deduplication sessions, as a best effort: the cluster evicts unused ones anyway. */
     void closeSessions() {
         Session session = connectionSlots[0].session();
-        if (dedupSessions == null || session == null || isClosed) {
+        if (session == null || isClosed) {
             return;
         }
         for (long id : dedupSessions.ids()) {

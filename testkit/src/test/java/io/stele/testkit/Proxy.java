@@ -6,10 +6,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A loopback TCP proxy that a test can cut, pause, or point at another server. */
+/** A loopback TCP proxy that a test can cut, pause or point at another server, or have delay one request. */
 final class Proxy implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -21,6 +22,16 @@ final class Proxy implements AutoCloseable {
 
     /** How many more writes of clients pass. Later ones wait, as in the socket of a stopped process. */
     private long writesLeft = Long.MAX_VALUE;
+
+    /** Selects the write to delay; null if there is none to select. */
+    private String delayedText;
+
+    private int matchesLeft;
+
+    /** The connection to the server that has the delayed write, until the server has answered. */
+    private Socket delayed;
+
+    private boolean isDelivering;
 
     Proxy(String target) throws IOException {
         forwardTo(target);
@@ -57,6 +68,53 @@ final class Proxy implements AutoCloseable {
         writesLeft--;
     }
 
+    /** Lets some writes that contain the text pass, and stalls the connection of the next. Other connections work. */
+    synchronized void delay(String text, int passing) {
+        delayedText = text;
+        matchesLeft = passing;
+    }
+
+    synchronized boolean isDelaying() {
+        return delayed != null;
+    }
+
+    /** Sends the delayed write, although its client may have left, and waits for the server's answer. */
+    synchronized void deliverDelayed() throws InterruptedException {
+        isDelivering = true;
+        notifyAll();
+        while (delayed != null) {
+            wait();
+        }
+    }
+
+    private synchronized boolean isSelected(byte[] buffer, int length) {
+        return delayedText != null
+                && new String(buffer, 0, length, StandardCharsets.ISO_8859_1).contains(delayedText)
+                && matchesLeft-- == 0;
+    }
+
+    private synchronized void writeLate(Socket server, byte[] buffer, int length)
+            throws IOException, InterruptedException {
+        delayed = server;
+        while (!isDelivering && !listener.isClosed()) {
+            wait();
+        }
+        server.getOutputStream().write(buffer, 0, length);
+        while (delayed != null && !listener.isClosed()) {
+            wait();
+        }
+    }
+
+    /** A stalled connection drops replies: writing to a client that has left would close it. */
+    private synchronized boolean dropsReply(Socket server) {
+        boolean isStalled = server.equals(delayed);
+        if (isStalled && isDelivering) {
+            delayed = null;
+            notifyAll();
+        }
+        return isStalled;
+    }
+
     @Override
     public void close() throws IOException {
         listener.close();
@@ -89,17 +147,21 @@ final class Proxy implements AutoCloseable {
         }
     }
 
-    private void pump(Socket from, Socket to, boolean mayPause) {
+    private void pump(Socket from, Socket to, boolean isFromClient) {
         sockets.add(from);
         start(() -> {
             try {
                 to.setTcpNoDelay(true);
                 byte[] buffer = new byte[8192];
                 for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
-                    if (mayPause) {
+                    if (isFromClient) {
                         awaitTurn();
                     }
-                    to.getOutputStream().write(buffer, 0, length);
+                    if (isFromClient && isSelected(buffer, length)) {
+                        writeLate(to, buffer, length);
+                    } else if (!dropsReply(from)) {
+                        to.getOutputStream().write(buffer, 0, length);
+                    }
                 }
             } catch (IOException | InterruptedException e) {
                 // Either end has gone, which the other one sees next.

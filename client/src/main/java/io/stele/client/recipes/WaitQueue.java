@@ -15,6 +15,7 @@ import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.client.internal.Background;
+import io.stele.client.internal.OrderedWrites;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.SortOrder;
@@ -47,6 +48,10 @@ final class WaitQueue {
     private final AtomicLong waitCount = new AtomicLong();
 
     private volatile boolean isStopped;
+
+    /** Keeps the put of {@link #contend} from being applied after its withdrawal. */
+    private final OrderedWrites writes = new OrderedWrites();
+
     private volatile CompletableFuture<Place> entered = CompletableFuture.completedFuture(null);
 
     WaitQueue(ClientView client, Bytes prefix) {
@@ -147,7 +152,7 @@ final class WaitQueue {
                     }
                     Failures.requireOpen(client);
                     return existing == null
-                            ? enter(session, key, value)
+                            ? writes.next(() -> enter(session, key, value))
                             : CompletableFuture.completedFuture(new Place(key, existing.createRevision(), existing));
                 });
         CompletableFuture<Void> over = entered.thenCompose(turn)
@@ -168,6 +173,7 @@ final class WaitQueue {
                             .thenCompose(left -> CompletableFuture.failedFuture(failure));
                 });
         session.attempts(key, result, over);
+        var unusedOver = over.whenComplete((done, failure) -> writes.end());
         var unusedEnd = result.whenComplete((reached, failure) -> stopWaiting());
         registered.complete(null);
         return over;
@@ -180,14 +186,15 @@ final class WaitQueue {
 
     /** Keeps a key that existed before this attempt, so a leader that campaigns again stays the leader. */
     private CompletableFuture<Void> withdraw(Bytes key) {
-        return entered.exceptionallyCompose(failure ->
-                        Failures.isOutcomeUnknown(failure) ? find(key) : CompletableFuture.completedFuture(null))
+        return entered.exceptionallyCompose(failure -> Failures.isOutcomeUnknown(failure)
+                        ? writes.next(() -> find(key))
+                        : CompletableFuture.completedFuture(null))
                 .thenCompose(place -> place != null && place.before() == null
                         ? deleteIfCreated(client, key, place.revision())
                         : CompletableFuture.completedFuture(null));
     }
 
-    /** The key's place, or null. The delete changes nothing, but orders this behind a put that is not yet applied. */
+    /** The key's place, or null. The delete changes nothing, but makes this a write, which fences the put. */
     private CompletableFuture<Place> find(Bytes key) {
         return client.kv()
                 .txn()
