@@ -58,7 +58,7 @@ public final class DoubleBarrier {
                     .filter(pair -> pair.createRevision() < place.revision())
                     .count();
             if (before >= count) {
-                return client.kv().delete(place.key()).thenAccept(left -> {
+                return KeyRemovals.delete(session, place.key()).thenAccept(left -> {
                     throw new RecipeException(RecipeException.Reason.TOO_MANY);
                 });
             }
@@ -98,7 +98,7 @@ public final class DoubleBarrier {
         return session.whileLive(waits, client.kv().get(ready).thenCompose(found -> {
             KeyValue opened = found.first();
             return opened == null
-                    ? client.kv().delete(queue.keyOf(session)).thenAccept(left -> {}) // the barrier never opened
+                    ? KeyRemovals.delete(session, queue.keyOf(session)) // the barrier never opened
                     : leave(waits, opened.modRevision());
         }));
     }
@@ -108,19 +108,18 @@ public final class DoubleBarrier {
             List<KeyValue> waiters = found.pairs();
             Bytes own = queue.keyOf(session);
             if (waiters.isEmpty()) { // that round is over; this session may already wait for the next
-                return client.kv().delete(own).thenCompose(left -> close(round));
+                return KeyRemovals.delete(session, own).thenCompose(left -> close(round));
             }
             Bytes oldest = waiters.get(0).key();
             Bytes youngest = waiters.get(waiters.size() - 1).key();
             long next = found.header().revision() + 1;
             if (!oldest.equals(own)) {
-                return client.kv()
-                        .delete(own)
+                return KeyRemovals.delete(session, own)
                         .thenCompose(left -> waits.untilStopped(WaitQueue.awaitDeletion(client, oldest, next)))
                         .thenCompose(gone -> leave(waits, round));
             }
             return waiters.size() == 1
-                    ? client.kv().delete(own).thenCompose(left -> close(round))
+                    ? KeyRemovals.delete(session, own).thenCompose(left -> close(round))
                     : waits.untilStopped(WaitQueue.awaitDeletion(client, youngest, next))
                             .thenCompose(gone -> leave(waits, round));
         });

@@ -64,7 +64,7 @@ public final class Election {
 
         /** Ends this term. Has no effect if it has already ended. */
         public CompletableFuture<Void> resign() {
-            return WaitQueue.leave(client, place.key(), place.revision());
+            return KeyRemovals.release(session.client(), client, place.key(), place.revision());
         }
     }
 

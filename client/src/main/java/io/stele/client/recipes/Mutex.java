@@ -59,7 +59,7 @@ public final class Mutex {
 
         /** Releases this acquisition. Has no effect if it has ended, even if the session has locked again. */
         public CompletableFuture<Void> unlock() {
-            return WaitQueue.leave(client, key, revision);
+            return KeyRemovals.release(client, client, key, revision);
         }
     }
 
@@ -151,10 +151,6 @@ public final class Mutex {
         CompletableFuture<?>[] puts =
                 waiting.stream().map(WaitQueue::putSettled).toArray(CompletableFuture<?>[]::new);
         waiting.forEach(WaitQueue::stopWaiting);
-        CompletableFuture<Void> deleted = CompletableFuture.allOf(puts)
-                .thenCompose(settled -> session.client().kv().delete(key))
-                .thenAccept(result -> {});
-        session.client().beforeClose(() -> {}, deleted);
-        return deleted;
+        return KeyRemovals.deleteAfter(CompletableFuture.allOf(puts), session, key);
     }
 }

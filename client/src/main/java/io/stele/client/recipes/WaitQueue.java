@@ -143,7 +143,7 @@ final class WaitQueue {
             Consumer<Throwable> onFailure) {
         CompletableFuture<Void> registered = new CompletableFuture<>();
         // The read tells whether a key that exists after a put of unknown outcome is this attempt's.
-        entered = CompletableFuture.allOf(registered, session.hasLeft(key))
+        entered = CompletableFuture.allOf(registered, session.hasLeft(key), KeyRemovals.finished(session, key))
                 .thenCompose(gone -> client.kv().get(key))
                 .thenCompose(found -> {
                     KeyValue existing = found.first();
@@ -190,7 +190,7 @@ final class WaitQueue {
                         ? writes.next(() -> find(key))
                         : CompletableFuture.completedFuture(null))
                 .thenCompose(place -> place != null && place.before() == null
-                        ? deleteIfCreated(client, key, place.revision())
+                        ? KeyRemovals.deleteIfCreated(client, key, place.revision())
                         : CompletableFuture.completedFuture(null));
     }
 
@@ -208,26 +208,6 @@ final class WaitQueue {
                                 key,
                                 ((GetResult) result.results().get(0)).first().createRevision(),
                                 null));
-    }
-
-    /** Gives up an acquisition. If the result fails because the cluster is unavailable, this is retried. */
-    static CompletableFuture<Void> leave(ClientView client, Bytes key, long revision) {
-        long restoreCount = client.restoreCount();
-        return new Cleanup<>(
-                        client,
-                        () -> deleteIfCreated(client, key, revision),
-                        failure -> Failures.isUnavailable(failure) && restoreCount == client.restoreCount())
-                .first;
-    }
-
-    /** Deletes the key only if it has this create revision, because a session uses the same key for each attempt. */
-    private static CompletableFuture<Void> deleteIfCreated(ClientView client, Bytes key, long revision) {
-        return client.kv()
-                .txn()
-                .when(Compare.createRevision(key, CompareResult.EQUAL, revision))
-                .then(Op.delete(key))
-                .commit()
-                .thenAccept(result -> {});
     }
 
     CompletableFuture<Void> verify(Place place) {
