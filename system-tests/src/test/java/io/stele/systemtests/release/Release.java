@@ -6,7 +6,8 @@ import java.nio.file.Path;
 enum Release {
     V0_1_0("0.1.0", 1),
     V0_2_0("0.2.0", 2),
-    V0_3_0("0.3.0", 3);
+    V0_3_0("0.3.0", 3),
+    V0_4_0("0.4.0", 3);
 
     private final String version;
     private final int featureLevel;

@@ -3,6 +3,7 @@ package io.stele.systemtests.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,7 +36,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -92,12 +95,31 @@ class ReleasedDataTest {
     @EnumSource(from = "V0_3_0")
     void shouldRestoreAContinuousBackup(Release release) throws Exception {
         unpack(release);
-        String backup = "--backup-dir=" + directory.resolve("backup");
         Path restored = directory.resolve("restored");
-        assertEquals(0, stele("backup", "verify", backup, "--work-dir=" + directory));
-        assertEquals(
-                0, stele("backup", "restore", backup, "--bump-revision=0", "--name=test", "--data-dir=" + restored));
+        assertEquals(0, backup("verify", "--work-dir=" + directory));
+        assertEquals(0, backup("restore", "--bump-revision=0", "--name=test", "--data-dir=" + restored));
         assertServesEverything(release, restored);
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_4_0")
+    void shouldNotReadAnEncryptedBackupWithoutItsKey(Release release) throws Exception {
+        unpack(release);
+        Files.delete(directory.resolve("backup.key"));
+        assertNotEquals(0, backup("verify", "--work-dir=" + directory));
+    }
+
+    /** Runs a {@code stele backup} command on the unpacked backup, with its key if it has one. */
+    private int backup(String command, String... flags) throws IOException {
+        List<String> arguments =
+                new ArrayList<>(List.of("backup", command, "--backup-dir=" + directory.resolve("backup")));
+        Path key = directory.resolve("backup.key");
+        if (Files.exists(key)) {
+            Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+            arguments.add("--backup-key-file=" + key);
+        }
+        arguments.addAll(List.of(flags));
+        return stele(arguments.toArray(String[]::new));
     }
 
     @ParameterizedTest
