@@ -47,7 +47,7 @@
     <agrona.version>2.4.1</agrona.version><!-- the version that Aeron brings; move both together -->
     <aeron.version>1.51.0</aeron.version>
     <sbe.version>1.38.1</sbe.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <chronicle-map.version>2026.1</chronicle-map.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jna.version>5.17.0</jna.version>
@@ -62,12 +62,12 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.6</jline.version>
+    <jline.version>3.30.17</jline.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <micrometer.version>1.15.5</micrometer.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.21</logback.version>
-    <jackson.version>2.20.1</jackson.version>
+    <slf4j.version>2.0.19</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <jackson.version>2.21.10</jackson.version>
     <!-- The highest JIT tier of the slow tests. The quick tests end before the optimizing compiler pays off. -->
     <test.compiler>4</test.compiler>
     <test.compilerInUse>1</test.compilerInUse>

@@ -18,10 +18,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
@@ -32,7 +32,7 @@ jobs:
           URL: ${{ github.server_url }}/${{ github.repository }}
           DEVELOPER: ${{ vars.RELEASE_DEVELOPER || github.repository_owner }}
           EMAIL: ${{ vars.RELEASE_EMAIL }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/release
