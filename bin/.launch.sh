@@ -11,8 +11,9 @@
 #   STELE_JAVA_OPTS                set by the user: more JVM flags, after ours
 #   STELE_NO_BUILD=1               set by the user: use the existing jars, even if they are outdated
 #
-# In an unpacked tarball (deploy/) there is a folder lib/ with all jars, and nothing is ever built. If there is also a
-# folder runtime/, that is the JVM, and the AppCDS archives came with it.
+# In an unpacked tarball (deploy/) nothing is ever built, and lib/classpath.txt lists the jars. If the tarball has a
+# folder runtime/, that is the JVM, and the AppCDS archives came with it. A tarball may have been unpacked over another
+# release, whose jars, archives and runtime are then still there, and must not be used.
 #
 # Works through symbolic links, from any directory, on bash 4 and later.
 
@@ -28,7 +29,23 @@ stele_die() {
     exit 1
 }
 
-stele_has_runtime() { [[ -d $stele_root/lib && -d $stele_root/runtime ]]; }
+# A runtime has a copy of the list of jars that it came with.
+stele_has_runtime() {
+    [[ -f $stele_root/lib/classpath.txt && -f $stele_root/runtime/classpath.txt ]] &&
+        [[ $(<"$stele_root/lib/classpath.txt") == "$(<"$stele_root/runtime/classpath.txt")" ]]
+}
+
+# Java encodes file names, and the arguments and environment of child processes, by the locale. It takes the C locale,
+# which loses every non-ASCII character, if any of the locale variables names a locale that is not installed; `locale`
+# then prints a warning. And it does not start with a character set outside this list.
+stele_choose_locale() {
+    case $(locale charmap 2>&1) in
+        UTF-8 | ISO-8859-[1-9] | ISO-8859-1[356] | KOI8-[RU] | CP1251 | TIS-620) ;;
+        EUC-JP | EUC-KR | EUC-TW | SHIFT_JIS | GB2312 | GBK | GB18030 | BIG5 | BIG5-HKSCS) ;;
+        ANSI_X3.4-1968) if [[ -n ${LC_ALL:-} ]]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi ;;
+        *) export LC_ALL=C.UTF-8 ;;
+    esac
+}
 
 # The tarball's own runtime first, then JAVA_HOME, then the PATH. The version comes from the JDK's release file: asking
 # java itself costs 50 ms.
@@ -45,6 +62,8 @@ stele_find_java() {
         real=$(readlink -f "$stele_java")
         if [[ ${real##*/} == java ]]; then stele_java=$real; fi # not a shim, which depends on its name
     fi
+    # Without /proc, the dynamic linker cannot tell where the program is, and so where its libraries are.
+    [[ -e /proc/self/exe ]] || export LD_LIBRARY_PATH=${stele_java%/bin/java}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
     local key value
     stele_java_version=unknown
     stele_java_has_compiler=true
@@ -120,8 +139,15 @@ stele_build() {
 stele_find_classpath() {
     local module=$1 jar found=
     if [[ -d $stele_root/lib ]]; then
-        local LC_ALL=C # an AppCDS archive is valid for one order of the jars
-        printf -v stele_classpath '%s:' "$stele_root"/lib/*.jar
+        local -a jars
+        [[ -s $stele_root/lib/classpath.txt ]] || stele_die "$stele_root/lib/classpath.txt is missing: install again"
+        IFS=: read -r -a jars <<<"$(<"$stele_root/lib/classpath.txt")"
+        stele_classpath=
+        for jar in "${jars[@]}"; do
+            [[ -r $stele_root/$jar ]] || stele_die "cannot read $stele_root/$jar: install again"
+            if [[ $jar == lib/stele-server-* ]]; then stele_release=${jar#lib/stele-server-}; fi
+            stele_classpath+=$stele_root/$jar:
+        done
         stele_classpath=${stele_classpath%:}
         return
     fi
@@ -156,7 +182,7 @@ stele_find_archive() {
     stele_archive_flags=(-Xshare:auto -Xlog:disable "-Xlog:all=error:stderr" "-Xlog:cds*=off:stderr")
     archive=$stele_root/$module/target/cds/${main##*.}-$stele_java_version.jsa
     if [[ -d $stele_root/lib ]]; then
-        archive=$stele_root/lib/cds/${main##*.}-$stele_java_version.jsa
+        archive=$stele_root/lib/cds/${main##*.}-${stele_release%.jar}-$stele_java_version.jsa
         if stele_has_runtime; then
             # Java 17 uses an archive only if the paths recorded in it lead to the jars on the class path. So it
             # records paths through a file descriptor, which are the same wherever the tarball is unpacked.
@@ -186,10 +212,11 @@ stele_find_archive() {
 stele_launch() {
     local module=$1 main=$2
     shift 2
+    stele_choose_locale
     stele_find_java
     stele_flags=("@$stele_root/config/jvm.flags")
     if ! $stele_java_has_compiler; then # a JRE warns about a flag that names a module it lacks
-        mapfile -t stele_flags < <(grep -E -v '^#|^$|=jdk\.compiler/' "$stele_root/config/jvm.flags")
+        mapfile -t stele_flags <<<"$(grep -E -v '^#|^$|=jdk\.compiler/' "$stele_root/config/jvm.flags")"
     fi
     stele_flags+=(-Dio.netty.leakDetection.level=disabled)
     while [[ $# -gt 0 && $1 != -- ]]; do
@@ -207,11 +234,6 @@ stele_launch() {
     stele_order_classpath
     stele_archive_flags=()
     if [[ -n ${STELE_TRAINING+set} ]]; then stele_find_archive "$module" "$main"; fi
-    # Java encodes file names, and the arguments and environment of child processes, by the locale. The C locale would
-    # turn every non-ASCII character into a question mark.
-    case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
-        C | POSIX) if [[ -n ${LC_ALL:-} ]]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi ;;
-    esac
     exec "$stele_java" ${stele_archive_flags[@]+"${stele_archive_flags[@]}"} "${stele_flags[@]}" \
         -Dstele.home="$stele_root" ${stele_boot_flag:+"$stele_boot_flag"} -cp "$stele_classpath" "$main" "$@"
 }
