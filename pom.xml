@@ -21,6 +21,7 @@
     <module>consensus</module>
     <module>storage</module>
     <module>index</module>
+    <module>protocol</module>
     <module>transport</module>
     <module>machine</module>
     <module>backup</module>
@@ -211,6 +212,17 @@
         <groupId>io.stele</groupId>
         <artifactId>stele-index</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-protocol</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>

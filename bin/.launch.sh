@@ -22,7 +22,8 @@ set -euo pipefail
 stele_root=$(readlink -f "${BASH_SOURCE[0]}")
 stele_root=${stele_root%/*/*}
 stele_root=${stele_root:-/}
-stele_modules=(membership consensus storage index transport machine backup server client ctl gateway simulator perf)
+stele_modules=(membership consensus storage index protocol transport machine backup server client ctl gateway
+    simulator perf)
 
 stele_die() {
     echo "${0##*/}: $1" >&2

@@ -39,6 +39,11 @@
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>
+        <artifactId>stele-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
         <artifactId>stele-transport</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -12,7 +12,12 @@
   <description>The Java client library</description>
 
   <dependencies>
-    <!-- For the codecs, whose enums are part of the API. -->
+    <!-- Its enums are part of the API. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-protocol</artifactId>
+    </dependency>
+    <!-- Its connection and TLS code is relocated into the jar. -->
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>

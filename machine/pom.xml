@@ -24,20 +24,9 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-index</artifactId>
     </dependency>
-    <!-- For the request and reply codecs. -->
     <dependency>
       <groupId>io.stele</groupId>
-      <artifactId>stele-transport</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.aeron</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>stele-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>

@@ -9,13 +9,12 @@
   </parent>
 
   <artifactId>stele-transport</artifactId>
-  <description>Client and peer protocols, TLS and the snapshot format</description>
+  <description>Connections to clients and peers, and TLS</description>
 
   <dependencies>
-    <!-- Passwords are hashed before they are sent. -->
     <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>org.agrona</groupId>
@@ -79,18 +78,24 @@
       <version>${bouncycastle.version}</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-protocol</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- The client's module descriptor requires this name. -->
+      <!-- The name stele.transport belongs to stele-protocol, which has the packages of the client's API. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>stele.transport</Automatic-Module-Name>
+              <Automatic-Module-Name>stele.transport.network</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>
@@ -136,7 +141,6 @@
                 </systemProperty>
               </systemProperties>
               <arguments>
-                <argument>${project.basedir}/src/main/resources/client-messages.xml</argument>
                 <argument>${project.basedir}/src/main/resources/peer-messages.xml</argument>
               </arguments>
               <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>

@@ -49,6 +49,17 @@
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
+      <artifactId>stele-protocol</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
       <scope>test</scope>
       <exclusions>

@@ -15,7 +15,7 @@ import io.stele.storage.page.Cursor;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.page.Slice;
 import io.stele.transport.PasswordHash;
-import io.stele.transport.tls.TlsFailures;
+import io.stele.transport.PrintableText;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -211,6 +211,6 @@ final class EtcdBuckets {
     }
 
     private static String quoted(byte[] name) {
-        return "'" + TlsFailures.printable(new String(name, UTF_8)) + "'";
+        return "'" + PrintableText.of(new String(name, UTF_8)) + "'";
     }
 }

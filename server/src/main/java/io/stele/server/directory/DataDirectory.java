@@ -7,7 +7,7 @@ import io.stele.storage.file.Ballast;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.tls.TlsFailures;
+import io.stele.transport.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ public final class DataDirectory {
                         "ignoring {} unrelated files in {}, such as '{}'",
                         others.size(),
                         directory,
-                        TlsFailures.printable(others.get(0)));
+                        PrintableText.of(others.get(0)));
             }
         } catch (IOException e) {
             throw new StorageException(

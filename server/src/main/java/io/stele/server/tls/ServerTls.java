@@ -3,10 +3,10 @@ package io.stele.server.tls;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
+import io.stele.transport.PrintableText;
 import io.stele.transport.tls.CertificateExpiry;
 import io.stele.transport.tls.ReloadListener;
 import io.stele.transport.tls.TlsContext;
-import io.stele.transport.tls.TlsFailures;
 import io.stele.transport.tls.TlsProvider;
 import io.stele.transport.tls.TlsSettings;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
 
     @Override
     public void onRejected(List<Path> files, String cause) {
-        LOG.warn("cannot reload a TLS file, so its previous content stays in use: {}", TlsFailures.printable(cause));
+        LOG.warn("cannot reload a TLS file, so its previous content stays in use: {}", PrintableText.of(cause));
     }
 
     @Override
@@ -162,7 +162,7 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
             if (each.notAfter().isBefore(now.plus(EXPIRY_WARNING))) {
                 LOG.warn(
                         "certificate \"{}\" in {} {} at {}; replace the file, which needs no restart",
-                        TlsFailures.printable(each.subject()),
+                        PrintableText.of(each.subject()),
                         each.file(),
                         each.notAfter().isBefore(now) ? "expired" : "expires",
                         each.notAfter());

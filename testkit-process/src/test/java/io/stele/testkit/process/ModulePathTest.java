@@ -45,7 +45,7 @@ final class ModulePathTest {
     void shouldNeedOneRequires(@TempDir Path directory) throws Exception {
         Path[] jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(Path::of)
-                .filter(jar -> jar.getFileName().toString().matches("(stele-client|stele-transport|agrona)-.*jar"))
+                .filter(jar -> jar.getFileName().toString().matches("(stele-client|stele-protocol|agrona)-.*jar"))
                 .toArray(Path[]::new);
         String modulePath =
                 required(ModuleFinder.of(jars), "io.stele.client").collect(Collectors.joining(File.pathSeparator));

@@ -3,11 +3,11 @@ package io.stele.transport.client;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stele.transport.PrintableText;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.socket.NetworkThreads;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.TlsContext;
-import io.stele.transport.tls.TlsFailures;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +89,7 @@ final class TlsAcceptor implements AutoCloseable {
             link.goodbye(
                     GoodbyeReason.UNAUTHENTICATED,
                     channel,
-                    TlsFailures.printable(Certificates.describe(chain.get(0)) + " is revoked by "
+                    PrintableText.of(Certificates.describe(chain.get(0)) + " is revoked by "
                             + tls.settings().crlFile()));
             first.close(); // bypasses the protocol's handlers, which would let open streams finish
         }

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.stele.transport.PrintableText;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.TlsContext;
@@ -200,7 +201,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
                             if (failure != null) {
                                 onFailure(failure);
                             } else if (!isCovered) {
-                                reject(TlsFailures.printable("the peer connects from " + remote.getHostAddress()
+                                reject(PrintableText.of("the peer connects from " + remote.getHostAddress()
                                                 + ", but its " + Certificates.describe(certificate) + " is for "
                                                 + Certificates.hosts(certificate))
                                         + "; add the address to it or set --peer-skip-client-san-verification");

@@ -1,5 +1,6 @@
 package io.stele.transport.tls;
 
+import io.stele.transport.PrintableText;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.List;
@@ -9,7 +10,6 @@ import javax.net.ssl.SSLException;
 
 /** Turns the exceptions of the JDK and of BoringSSL into one line that names the cause of a failed handshake. */
 public final class TlsFailures {
-    private static final int TEXT_LENGTH_MAX = 600;
     private static final String NOT_TLS = "the remote end does not use TLS on this port: use an http:// URL";
     private static final String NEXT_ATTEMPT = ", which BoringSSL cannot use; the JDK's TLS serves a client's retry";
 
@@ -58,7 +58,7 @@ public final class TlsFailures {
     public static String describe(Throwable failure) {
         String known = knownCause(failure);
         if (known != null) {
-            return printable(known);
+            return PrintableText.of(known);
         }
         Throwable root = failure;
         while (root.getCause() != null) {
@@ -66,13 +66,7 @@ public final class TlsFailures {
         }
         return root instanceof ClosedChannelException
                 ? "the remote end closed the connection"
-                : printable(Objects.requireNonNullElse(root.getMessage(), root.toString()));
-    }
-
-    /** One line of bounded length. */
-    public static String printable(String text) {
-        String bounded = text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "..." : text;
-        return bounded.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
+                : PrintableText.of(Objects.requireNonNullElse(root.getMessage(), root.toString()));
     }
 
     private static String knownCause(Throwable failure) {

@@ -60,6 +60,6 @@ record SchemaTag(String text) {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + RESOURCE + " from the class path", e);
         }
-        throw new IllegalStateException(RESOURCE + " of stele-transport is not on the class path");
+        throw new IllegalStateException(RESOURCE + " of stele-protocol is not on the class path");
     }
 }
