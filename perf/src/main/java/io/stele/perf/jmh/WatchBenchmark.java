@@ -4,15 +4,18 @@ import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
 import io.stele.machine.StateMachine;
+import io.stele.machine.auth.Principal;
 import io.stele.machine.record.MachineLimits;
+import io.stele.server.watch.NewWatch;
 import io.stele.server.watch.WatchHub;
 import io.stele.server.watch.WatchLimits;
+import io.stele.server.watch.WatchOptions;
 import io.stele.server.watch.WatchOutput;
+import io.stele.server.watch.WatchQuota;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutRequestEncoder;
-import io.stele.transport.codec.WatchFlagsDecoder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -82,15 +85,16 @@ public class WatchBenchmark {
     }
 
     private void watch(int number, String key, String end) {
-        hub.create(
-                number % CONNECTIONS,
-                0,
+        NewWatch watch = new NewWatch(
                 number + 1,
                 0,
-                new WatchFlagsDecoder().wrap(new UnsafeBuffer(new byte[1]), 0),
                 key.getBytes(StandardCharsets.US_ASCII),
                 end.getBytes(StandardCharsets.US_ASCII),
-                0);
+                new WatchOptions(false, false, false, false, false),
+                null,
+                Principal.ANONYMOUS,
+                new WatchQuota());
+        hub.create(number % CONNECTIONS, 0, watch, 0);
     }
 
     @TearDown

@@ -1,7 +1,6 @@
 package io.stele.server.watch;
 
 import io.stele.machine.MachineView;
-import io.stele.machine.auth.Principal;
 import io.stele.machine.index.Index;
 import io.stele.machine.index.IndexCatalog;
 import io.stele.machine.index.Selection;
@@ -9,7 +8,6 @@ import io.stele.machine.kv.HistoryReader;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.WatchFlagsDecoder;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -27,7 +25,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * Atomic: see {@link FrameWriter}. Resumable: a watch can start at any uncompacted revision. Bookmarkable: progress is
  * the position of the groups. A watcher whose next event is compacted is cancelled, so it never sees a gap.
  *
- * <p>Belongs to the node's thread. The caller groups the time in.
+ * <p>Belongs to the node's thread. The caller passes the time in.
  */
 public final class WatchHub {
     private static final String RANGE_EMPTY = "mvcc: watcher range is empty";
@@ -64,9 +62,6 @@ public final class WatchHub {
     private int watchCount;
     private int selectorWatchCount;
     private long heapBytes;
-    private Principal creator = Principal.ANONYMOUS;
-    private WatchQuota creatorQuota = new WatchQuota();
-    private Selection nextSelection;
 
     /** The auth table's change count at which all watches were last authorized. */
     private long authorizedAt;
@@ -142,45 +137,20 @@ public final class WatchHub {
 
     // ---- requests
 
-    /** Sets the owner of the watches that are created from now on. */
-    public WatchHub onBehalfOf(Principal principal) {
-        creator = principal;
-        return this;
-    }
-
-    /** The watches that are created from now on count against this quota. */
-    public WatchHub within(WatchQuota quota) {
-        creatorQuota = quota;
-        return this;
-    }
-
-    /** Makes the next watch that is created a selector watch. */
-    public WatchHub selecting(Selection value) {
-        nextSelection = value;
-        return this;
-    }
-
-    /** Handles a create request. An empty range end means the single key, and one zero byte means no end. */
-    public void create(
-            long connectionId,
-            long correlationId,
-            long wantedId,
-            long startRevision,
-            WatchFlagsDecoder flags,
-            byte[] wantedKey,
-            byte[] rangeEnd,
-            long nowNs) {
+    /** Handles a create request. */
+    public void create(long connectionId, long correlationId, NewWatch watch, long nowNs) {
         long revision = machine.revision();
-        Selection selection = nextSelection;
-        nextSelection = null;
+        long wantedId = watch.watchId();
+        long startRevision = watch.startRevision();
+        Selection selection = watch.selection();
         if (selection != null && selection.error() != null) {
             ApiError error = selection.error();
             replies.refused(connectionId, correlationId, revision, error.code(), error.text(selection.detail()));
             return;
         }
-        byte[] key = wantedKey.length == 0 ? FIRST_KEY : wantedKey;
-        byte[] end = rangeEnd.length == 0 ? null : rangeEnd;
-        if (Arrays.equals(rangeEnd, FIRST_KEY)) {
+        byte[] key = watch.key().length == 0 ? FIRST_KEY : watch.key();
+        byte[] end = watch.rangeEnd().length == 0 ? null : watch.rangeEnd();
+        if (Arrays.equals(watch.rangeEnd(), FIRST_KEY)) {
             end = Watcher.UNBOUNDED;
         }
         WatchSession session = sessions.get(connectionId);
@@ -189,7 +159,7 @@ public final class WatchHub {
             replies.canceled(connectionId, correlationId, revision, WatchReplies.NO_WATCH, 0, refusal);
             return;
         }
-        String excess = creatorQuota.count >= creatorQuota.countMax
+        String excess = watch.quota().count >= watch.quota().countMax
                 ? ApiError.TOO_MANY_REQUESTS.text()
                 : excess(session, bytesOf(key, end, selection));
         if (excess != null) {
@@ -201,11 +171,11 @@ public final class WatchHub {
             sessions.put(connectionId, session);
         }
         long watchId = wantedId == 0 ? session.freeId() : wantedId;
-        Watcher watcher = new Watcher(session, watchId, key, end, WatchOptions.of(flags));
+        Watcher watcher = new Watcher(session, watchId, key, end, watch.options());
         watcher.startMain = startRevision == 0 ? revision + 1 : Math.max(startRevision, FIRST_CHANGE);
         watcher.sentNs = nowNs;
-        watcher.owner = creator;
-        watcher.quota = creatorQuota;
+        watcher.owner = watch.owner();
+        watcher.quota = watch.quota();
         watcher.selection = selection;
         replies.created(connectionId, correlationId, revision, watchId);
         // No event precedes the first change, so a selector watch loses nothing to a compaction before it.

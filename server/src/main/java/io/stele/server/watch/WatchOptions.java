@@ -11,8 +11,9 @@ import io.stele.transport.codec.WatchFlagsDecoder;
  * @param noDelete whether to filter out deletions
  * @param requireLeader whether to cancel the watch when the member has no leader
  */
-record WatchOptions(boolean previous, boolean progressNotify, boolean noPut, boolean noDelete, boolean requireLeader) {
-    static WatchOptions of(WatchFlagsDecoder flags) {
+public record WatchOptions(
+        boolean previous, boolean progressNotify, boolean noPut, boolean noDelete, boolean requireLeader) {
+    public static WatchOptions of(WatchFlagsDecoder flags) {
         return new WatchOptions(
                 flags.previous(), flags.progressNotify(), flags.noPut(), flags.noDelete(), flags.requireLeader());
     }

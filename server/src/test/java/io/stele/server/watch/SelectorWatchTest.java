@@ -8,6 +8,7 @@ import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.index.IndexRequests;
 import io.stele.machine.index.LabelWorkload;
+import io.stele.machine.index.Selection;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.transport.ApiError;
@@ -192,7 +193,7 @@ class SelectorWatchTest {
 
     private static void watch(
             WatchFixture fixture, long connectionId, long watchId, String selector, long start, String... options) {
-        fixture.hub.selecting(IndexRequests.selection(fixture.machine, "a/", "a0", selector));
-        fixture.create(connectionId, watchId, "a/", "a0", start, options);
+        Selection selection = IndexRequests.selection(fixture.machine, "a/", "a0", selector);
+        fixture.create(connectionId, watchId, "a/", "a0", selection, start, options);
     }
 }

@@ -8,6 +8,7 @@ import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
 import io.stele.machine.StateMachine;
+import io.stele.machine.auth.Principal;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.MachineLimits;
@@ -15,13 +16,10 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.codec.WatchFlagsDecoder;
-import io.stele.transport.codec.WatchFlagsEncoder;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -85,16 +83,16 @@ class WatchAllocationTest {
     }
 
     private static void watch(WatchHub hub, long connectionId, long watchId, String key, String end, boolean previous) {
-        byte flags = WatchFlagsEncoder.previous((byte) 0, previous);
-        hub.create(
-                connectionId,
-                watchId,
+        NewWatch watch = new NewWatch(
                 watchId,
                 0,
-                new WatchFlagsDecoder().wrap(new UnsafeBuffer(new byte[] {flags}), 0),
                 key.getBytes(StandardCharsets.US_ASCII),
                 end.getBytes(StandardCharsets.US_ASCII),
-                0);
+                new WatchOptions(previous, false, false, false, false),
+                null,
+                Principal.ANONYMOUS,
+                new WatchQuota());
+        hub.create(connectionId, watchId, watch, 0);
     }
 
     /** Repeats the same encoded puts, and delivers their events a few at a time. */

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.stele.index.HeapKeyIndex;
 import io.stele.index.KeyIndex;
 import io.stele.machine.StateMachine;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.index.Selection;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;
@@ -113,6 +115,17 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
     }
 
     void create(long connectionId, long watchId, String key, String end, long start, String... options) {
+        create(connectionId, watchId, key, end, null, start, options);
+    }
+
+    void create(
+            long connectionId,
+            long watchId,
+            String key,
+            String end,
+            Selection selection,
+            long start,
+            String... options) {
         byte flags = 0;
         for (String option : options) {
             flags = switch (option) {
@@ -126,15 +139,16 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
         }
         connection(connectionId);
         WatchFlagsDecoder decoder = new WatchFlagsDecoder().wrap(new UnsafeBuffer(new byte[] {flags}), 0);
-        hub.create(
-                connectionId,
-                ++correlationId,
+        NewWatch watch = new NewWatch(
                 watchId,
                 start,
-                decoder,
                 key.getBytes(ISO_8859_1),
                 end.getBytes(ISO_8859_1),
-                nowNs);
+                WatchOptions.of(decoder),
+                selection,
+                Principal.ANONYMOUS,
+                new WatchQuota());
+        hub.create(connectionId, ++correlationId, watch, nowNs);
     }
 
     void cancel(long connectionId, long watchId) {

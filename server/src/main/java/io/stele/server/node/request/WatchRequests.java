@@ -6,8 +6,10 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
+import io.stele.server.watch.NewWatch;
 import io.stele.server.watch.WatchHub;
 import io.stele.server.watch.WatchLimits;
+import io.stele.server.watch.WatchOptions;
 import io.stele.server.watch.WatchOutput;
 import io.stele.server.watch.WatchQuota;
 import io.stele.transport.ApiError;
@@ -63,17 +65,16 @@ final class WatchRequests implements WatchOutput {
         create.getKey(key, 0, key.length);
         byte[] rangeEnd = new byte[create.rangeEndLength()];
         create.getRangeEnd(rangeEnd, 0, rangeEnd.length);
-        hub.onBehalfOf(request.principal())
-                .within(quotaOf(request))
-                .create(
-                        request.connectionId(),
-                        create.correlationId(),
-                        create.watchId(),
-                        create.startRevision(),
-                        create.flags(),
-                        key,
-                        rangeEnd,
-                        nowNs);
+        NewWatch watch = new NewWatch(
+                create.watchId(),
+                create.startRevision(),
+                key,
+                rangeEnd,
+                WatchOptions.of(create.flags()),
+                null,
+                request.principal(),
+                quotaOf(request));
+        hub.create(request.connectionId(), create.correlationId(), watch, nowNs);
     }
 
     /** The member's own requests have no account. */
@@ -92,18 +93,16 @@ final class WatchRequests implements WatchOutput {
         select.getKey(key, 0, key.length);
         byte[] rangeEnd = new byte[select.rangeEndLength()];
         select.getRangeEnd(rangeEnd, 0, rangeEnd.length);
-        hub.onBehalfOf(request.principal())
-                .within(quotaOf(request))
-                .selecting(selection)
-                .create(
-                        request.connectionId(),
-                        select.correlationId(),
-                        select.watchId(),
-                        select.startRevision(),
-                        select.flags(),
-                        key,
-                        rangeEnd,
-                        nowNs);
+        NewWatch watch = new NewWatch(
+                select.watchId(),
+                select.startRevision(),
+                key,
+                rangeEnd,
+                WatchOptions.of(select.flags()),
+                selection,
+                request.principal(),
+                quotaOf(request));
+        hub.create(request.connectionId(), select.correlationId(), watch, nowNs);
     }
 
     void progress(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
