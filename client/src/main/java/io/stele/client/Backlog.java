@@ -16,6 +16,7 @@ final class Backlog {
     private record Entry(Call<?> call, boolean isNew, CountDownLatch left) {}
 
     private final Dispatcher dispatcher;
+    private final Scheduler scheduler;
     private final long timeoutNs;
     private final ArrayDeque<Entry> retries = new ArrayDeque<>();
     private final ArrayDeque<Entry> arrivals = new ArrayDeque<>();
@@ -25,9 +26,11 @@ final class Backlog {
 
     private final AtomicInteger drainsAsked = new AtomicInteger();
     private volatile boolean hasProgressed;
-    private long progressNs = System.nanoTime();
+    private long progressNs;
 
-    Backlog(Dispatcher dispatcher, long timeoutNs) {
+    Backlog(Dispatcher dispatcher, Scheduler scheduler, long timeoutNs) {
+        this.scheduler = scheduler;
+        progressNs = scheduler.nanoTime();
         this.dispatcher = dispatcher;
         this.timeoutNs = timeoutNs;
     }
@@ -75,7 +78,7 @@ final class Backlog {
         }
         int onServed = 1;
         do {
-            long nowNs = System.nanoTime();
+            long nowNs = scheduler.nanoTime();
             if (hasProgressed) {
                 hasProgressed = false;
                 progressNs = nowNs;

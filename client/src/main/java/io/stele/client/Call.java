@@ -97,7 +97,7 @@ abstract class Call<T> implements ReplyHandler {
     }
 
     final void begin(long timeoutNs) {
-        startNs = System.nanoTime();
+        startNs = client.scheduler().nanoTime();
         deadlineNs = startNs + timeoutNs;
     }
 

@@ -20,10 +20,14 @@ final class Callbacks implements Executor {
 
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
-    private final Executor threads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new);
-    private final CallbackQueue queue = new CallbackQueue(threads);
-    private final SerialExecutor stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
+    private final Executor threads;
+    private final CallbackQueue queue;
+    private final SerialExecutor stateChanges;
+    private final Scheduler scheduler;
+
+    /** Whether the threads are the client's own, which the queue may park. */
+    private final boolean hasOwnThreads;
+
     private final Executor executor;
     private final boolean isDirect;
     private final long timeoutNs;
@@ -41,6 +45,14 @@ final class Callbacks implements Executor {
     }
 
     Callbacks(ClientContext context) {
+        scheduler = context.scheduler;
+        hasOwnThreads = context.threads == null;
+        threads = hasOwnThreads
+                ? new ThreadPoolExecutor(
+                        0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new)
+                : context.threads;
+        queue = new CallbackQueue(threads);
+        stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
         executor = context.callbackExecutor;
         isDirect = context.directCallbacks;
         timeoutNs = context.requestTimeoutNs;
@@ -52,7 +64,11 @@ final class Callbacks implements Executor {
     /** Runs a listener in its turn. */
     @Override
     public void execute(Runnable task) {
-        queue.execute(() -> forward(task), System.nanoTime() + timeoutNs);
+        if (hasOwnThreads) {
+            queue.execute(() -> forward(task), System.nanoTime() + timeoutNs);
+        } else {
+            threads.execute(task);
+        }
     }
 
     /** Completes a future in its turn. After a batch of replies, the caller flushes the {@link #queue}. */
@@ -140,7 +156,7 @@ final class Callbacks implements Executor {
         if (requestListeners.isEmpty() || call.isProbe) {
             return;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = scheduler.nanoTime();
         long durationNs = nowNs - call.startNs;
         String operation =
                 MessageTable.name(RequestFrame.templateId(call.request, 0)).replace("Request", "");

@@ -1,7 +1,9 @@
 package io.stele.client;
 
+import io.stele.client.internal.Network;
 import io.stele.transport.HostAndPort;
 import io.stele.transport.dial.Dialer;
+import io.stele.transport.dial.DialerContext;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +35,14 @@ public final class ClientContext {
     Supplier<String> tokenSupplier;
     Executor callbackExecutor;
     boolean directCallbacks;
+    Scheduler scheduler = new SystemScheduler();
+
+    /** Creates what replaces the sockets, once for requests and once for each watch thread; null for sockets. */
+    Supplier<Network> networks;
+
+    /** Replaces the client's own threads for listeners and for closing; null outside a simulation. */
+    Executor threads;
+
     private ClientTls tls;
     private Boolean isCluster;
     private Boolean isExactlyOnce;
@@ -243,6 +253,12 @@ public final class ClientContext {
     public ClientContext answerTimeout(Duration value) {
         answerTimeoutNs = value.toNanos();
         return this;
+    }
+
+    Connector newConnector(DialerContext sockets) {
+        return networks == null
+                ? new SocketConnector(new Dialer(sockets.useEpoll(useEpoll).connectTimeoutNs(connectTimeoutNs)))
+                : new NetworkConnector(networks.get(), scheduler);
     }
 
     boolean isCluster() {

@@ -45,6 +45,11 @@ public interface ClientView {
         lease().owner().releases.add(stop, finished);
     }
 
+    /** For recipes: the client's clock, timers and background threads. */
+    default Scheduler scheduler() {
+        return lease().owner().scheduler();
+    }
+
     /** Returns whether the client was closed, or is closing. */
     default boolean isClosed() {
         return lease().owner().isClosed();

@@ -4,8 +4,6 @@ import io.stele.client.ClientContext.Endpoint;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.dial.Dialer;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
@@ -38,7 +36,7 @@ final class ConnectionSlot {
 
     private final SteleClient client;
     private final ClientContext context;
-    private final Dialer dialer;
+    private final Connector connector;
     private final Endpoints endpoints;
     private final HeapBuffer membersRequest = new HeapBuffer(new RequestWriter().memberList(false));
     private int turn;
@@ -63,10 +61,10 @@ final class ConnectionSlot {
     /** The session for new requests; null while there is no connection. */
     private volatile Session session;
 
-    ConnectionSlot(SteleClient client, ClientContext context, Dialer dialer, Endpoints endpoints, int index) {
+    ConnectionSlot(SteleClient client, ClientContext context, Connector connector, Endpoints endpoints, int index) {
         this.client = client;
         this.context = context;
-        this.dialer = dialer;
+        this.connector = connector;
         this.endpoints = endpoints;
         turn = index;
     }
@@ -75,9 +73,13 @@ final class ConnectionSlot {
         return session;
     }
 
+    long nanoTime() {
+        return context.scheduler.nanoTime();
+    }
+
     /** How long a server with pending requests may be silent. */
     long silenceLimitNs() {
-        return endpoints.silenceLimitNs(context.answerTimeoutNs, System.nanoTime());
+        return endpoints.silenceLimitNs(context.answerTimeoutNs, nanoTime());
     }
 
     Authenticator authenticator() {
@@ -102,17 +104,17 @@ final class ConnectionSlot {
 
     synchronized void dial() {
         if (!isClosed && dialled == null && (session == null || session == leaving)) {
-            dial(endpoints.next(turn++, System.nanoTime()));
+            dial(endpoints.next(turn++, nanoTime()));
         }
     }
 
     private void dial(Endpoint endpoint) {
         Session next = new Session(this, endpoint, context.inFlightMax, context.requestTimeoutNs);
         dialled = next;
-        endpoints.dial(dialer, endpoint, next);
+        endpoints.dial(connector, endpoint, next);
         if (context.isCluster()) {
             long silenceLimitNs = silenceLimitNs() << Math.min(slowDialCount, 5);
-            dialer.schedule(() -> onDialTimeout(next), silenceLimitNs);
+            connector.schedule(() -> onDialTimeout(next), silenceLimitNs);
         }
     }
 
@@ -120,7 +122,7 @@ final class ConnectionSlot {
     private synchronized void onDialTimeout(Session slow) {
         if (dialled == slow && !isClosed) {
             slowDialCount++;
-            endpoints.failed(slow.endpoint(), slow.address(), System.nanoTime());
+            endpoints.failed(slow.endpoint(), slow.address(), nanoTime());
             if (endpoints.count() > 1) {
                 dialled = null; // it is closed if the handshake still completes
                 dial();
@@ -172,12 +174,12 @@ final class ConnectionSlot {
             if (!isOurs || isClosed) {
                 return;
             }
-            endpoints.failed(closed.endpoint(), closed.address(), System.nanoTime());
+            endpoints.failed(closed.endpoint(), closed.address(), nanoTime());
             if ((session != null && session != leaving) || dialled != null) {
                 return; // another session is open or being dialled
             }
             failureCount++;
-            dialer.schedule(this::dial, delayNs());
+            connector.schedule(this::dial, delayNs());
         }
         client.slotFailed(text, failureCount, closed.isTlsFailure());
     }
@@ -189,7 +191,7 @@ final class ConnectionSlot {
             return 0;
         }
         long ceilingNs = Math.min(BACKOFF_MAX_NS, BACKOFF_MIN_NS << Math.min(rounds - 1, 10));
-        return ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs + 1);
+        return context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
     }
 
     /** The server is shutting down. It knows the new leader, and serves until the client has moved. */
@@ -197,12 +199,12 @@ final class ConnectionSlot {
         synchronized (this) {
             if (session == left && context.isCluster() && endpoints.count() > 1) {
                 leaving = left;
-                endpoints.failed(left.endpoint(), left.address(), System.nanoTime());
+                endpoints.failed(left.endpoint(), left.address(), nanoTime());
             }
         }
         if (leaving == left) {
             lookUpLeader(left);
-            dialer.schedule(this::dial, SHUTDOWN_LOOKUP_NS);
+            connector.schedule(this::dial, SHUTDOWN_LOOKUP_NS);
         } else {
             replace(left);
             left.retire();
@@ -212,7 +214,7 @@ final class ConnectionSlot {
     /** The server has been silent for too long: fails over, if there is another endpoint. */
     void onSilent(Session suspect) {
         if (endpoints.count() > 1) {
-            endpoints.onSuspicion(System.nanoTime());
+            endpoints.onSuspicion(nanoTime());
             leave(suspect);
         }
     }
@@ -224,7 +226,7 @@ final class ConnectionSlot {
     }
 
     private synchronized void replace(Session old) {
-        endpoints.failed(old.endpoint(), old.address(), System.nanoTime());
+        endpoints.failed(old.endpoint(), old.address(), nanoTime());
         if (session == old) {
             session = null;
             client.onConnectionChange();
@@ -267,7 +269,7 @@ final class ConnectionSlot {
      */
     private final class LeaderLookup implements ReplyHandler {
         private final Session queried;
-        private final long firstNs = System.nanoTime();
+        private final long firstNs = nanoTime();
 
         LeaderLookup(Session queried) {
             this.queried = queried;
@@ -277,7 +279,7 @@ final class ConnectionSlot {
             if (session != queried) {
                 done();
             } else if (queried.sendProbe(membersRequest, this) < 0) {
-                dialer.schedule(this::send, NO_LEADER_NS);
+                connector.schedule(this::send, NO_LEADER_NS);
             }
         }
 
@@ -311,12 +313,12 @@ final class ConnectionSlot {
         }
 
         private void retry() {
-            boolean hasTimedOut = System.nanoTime() - firstNs > silenceLimitNs();
+            boolean hasTimedOut = nanoTime() - firstNs > silenceLimitNs();
             if (hasTimedOut && session == queried && endpoints.count() > 1) {
                 done();
                 leave(queried);
             } else {
-                dialer.schedule(this::send, NO_LEADER_NS);
+                connector.schedule(this::send, NO_LEADER_NS);
             }
         }
 
@@ -351,14 +353,14 @@ final class ConnectionSlot {
         if (isClosed || session == null || endpoints.isLeader(session.identity().memberId())) {
             return;
         }
-        Endpoint leader = endpoints.leader(System.nanoTime());
+        Endpoint leader = endpoints.leader(nanoTime());
         boolean isUnderWay = dialled != null && dialled.endpoint().equals(leader);
         if (leader != null && !isUnderWay && !leader.equals(session.endpoint())) {
             dial(leader); // any session being dialled is closed when it opens
         }
         if (!isFollowing) {
             isFollowing = true;
-            dialer.schedule(this::repeatLookup, UNREACHABLE_NS);
+            connector.schedule(this::repeatLookup, UNREACHABLE_NS);
         }
     }
 

@@ -1,22 +1,20 @@
 package io.stele.client;
 
-import io.stele.client.internal.Background;
 import io.stele.client.internal.OrderedWrites;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -29,7 +27,7 @@ final class Dispatcher {
 
     private final SteleClient client;
     private final ClientContext context;
-    private final Dialer dialer;
+    private final Connector connector;
     private final ConnectionSlot[] connectionSlots;
     private final DedupSessions dedupSessions;
     final Backlog backlog;
@@ -43,12 +41,12 @@ final class Dispatcher {
     private final AtomicBoolean isWatching = new AtomicBoolean();
     volatile boolean isClosed;
 
-    Dispatcher(SteleClient client, ClientContext context, Dialer dialer, ConnectionSlot[] connectionSlots) {
+    Dispatcher(SteleClient client, ClientContext context, Connector connector, ConnectionSlot[] connectionSlots) {
         this.client = client;
         this.context = context;
-        this.dialer = dialer;
+        this.connector = connector;
         this.connectionSlots = connectionSlots;
-        backlog = new Backlog(this, context.requestTimeoutNs);
+        backlog = new Backlog(this, context.scheduler, context.requestTimeoutNs);
         dedupSessions = new DedupSessions(client, context);
     }
 
@@ -113,7 +111,7 @@ final class Dispatcher {
         boolean isFirst = backlog.isEmpty();
         CountDownLatch left = backlog.add(call, isNew);
         if (isFirst) { // the last reply may have arrived since the failed dispatch
-            dialer.execute(backlog::drain);
+            connector.execute(backlog::drain);
         }
         watchDeadlines();
         return left;
@@ -223,7 +221,7 @@ final class Dispatcher {
 
     /** Submits from a later task on a network thread, because the current connection may be closing. */
     private void submitSoon(Call<?> call) {
-        dialer.schedule(() -> submit(call), 0);
+        connector.schedule(() -> submit(call), 0);
     }
 
     /** Retries a refused request with exponential backoff and jitter. */
@@ -231,7 +229,7 @@ final class Dispatcher {
         long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(call.attemptCount, 10));
         call.attemptCount++;
         waiting.add(call);
-        dialer.schedule(() -> submit(call), ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs + 1));
+        connector.schedule(() -> submit(call), context.scheduler.random(ceilingNs / 2, ceilingNs + 1));
         if (isClosed) { // the network thread may have ended
             failWaiting();
         }
@@ -239,7 +237,7 @@ final class Dispatcher {
 
     private void watchDeadlines() {
         if (isWatching.compareAndSet(false, true)) {
-            dialer.schedule(this::expire, EXPIRY_INTERVAL_NS);
+            connector.schedule(this::expire, EXPIRY_INTERVAL_NS);
         }
         if (isClosed) { // closed meanwhile, so the timer may never run
             failWaiting();
@@ -252,7 +250,7 @@ final class Dispatcher {
             failWaiting(); // closing waits for listeners, which may wait for these requests
             return;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = context.scheduler.nanoTime();
         List<Call<?>> late = new ArrayList<>();
         boolean mustWatch = dedupSessions.expire(nowNs, late);
         for (int i = parked.size(); i > 0; i--) {
@@ -283,7 +281,7 @@ final class Dispatcher {
         if (outcome == Outcome.UNKNOWN) {
             call.onUncertain();
         }
-        if (isClosed || outcome == Outcome.APPLIED || call.deadlineNs - System.nanoTime() <= 0) {
+        if (isClosed || outcome == Outcome.APPLIED || call.deadlineNs - context.scheduler.nanoTime() <= 0) {
             return false;
         }
         if (!call.isLogin
@@ -328,9 +326,9 @@ final class Dispatcher {
                 .refresh(call.authToken)
                 .handle((done, failure) ->
                         failure == null ? refreshed.complete(null) : refreshed.completeExceptionally(failure));
-        Background.unlessDone(
+        context.scheduler.unlessDone(
                 refreshed,
-                call.deadlineNs - System.nanoTime(),
+                call.deadlineNs - context.scheduler.nanoTime(),
                 () -> refreshed.completeExceptionally(Logins.timedOut()));
         var unused = refreshed.whenComplete((done, failure) -> {
             if (failure == null) {
@@ -375,7 +373,9 @@ final class Dispatcher {
 
     /** Fails the requests that are on no connection. {@link Call#fail} accounts for their earlier attempts. */
     void failWaiting() {
-        for (Call<?> call : new ArrayList<>(waiting)) {
+        List<Call<?>> calls = new ArrayList<>(waiting);
+        calls.sort(Comparator.comparingLong(call -> call.startNs));
+        for (Call<?> call : calls) {
             if (waiting.remove(call)) {
                 call.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
             }

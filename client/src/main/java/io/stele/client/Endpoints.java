@@ -62,8 +62,8 @@ final class Endpoints {
         }
     }
 
-    void dial(Dialer dialer, Endpoint endpoint, ServerHandler handler) {
-        dialer.open(endpoint.host(), endpoint.port(), endpoint.isTls() ? tls : null, handler);
+    void dial(Connector connector, Endpoint endpoint, ServerHandler handler) {
+        connector.open(endpoint, endpoint.isTls() ? tls : null, handler);
     }
 
     /** Of a name's addresses, returns one that has not failed, or else the one that failed longest ago. */

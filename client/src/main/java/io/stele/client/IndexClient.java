@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.internal.Background;
 import io.stele.transport.ApiError;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +65,7 @@ public final class IndexClient {
             } else if (found.get(0).isReady()) {
                 ready.complete(new IndexResult(listed.header(), found));
             } else if (!ready.isDone()) {
-                Background.after(TimeUnit.MILLISECONDS.toNanos(POLL_MS), () -> poll(name, ready));
+                client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(POLL_MS), () -> poll(name, ready));
             }
         });
     }

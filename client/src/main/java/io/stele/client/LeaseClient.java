@@ -58,7 +58,7 @@ public sealed class LeaseClient permits NamespacedLease {
 
     /** Renews a lease every third of its TTL until the result is closed. The listener is told if the lease is lost. */
     public LeaseKeeping keepAlive(long leaseId, LeaseListener listener) {
-        return renewals.keep(leaseId, System.nanoTime() + LeaseKeeping.FIRST_REPLY_NS, listener);
+        return renewals.keep(leaseId, client.scheduler().nanoTime() + LeaseKeeping.FIRST_REPLY_NS, listener);
     }
 
     /**
@@ -66,7 +66,7 @@ public sealed class LeaseClient permits NamespacedLease {
      * lease is reported lost at once.
      */
     public CompletableFuture<LeaseKeeping> grantAndKeepAlive(long ttl, LeaseListener listener) {
-        long sentNs = System.nanoTime();
+        long sentNs = client.scheduler().nanoTime();
         long restoreCount = client.restoreCount();
         return grant(ttl).thenApply(granted -> {
             LeaseKeeping keeping =

@@ -51,12 +51,12 @@ public final class LeaseKeeping implements AutoCloseable {
 
     /** Whether the lease is still being renewed and has not been lost. */
     public boolean isLive() {
-        return !isOver.get() && System.nanoTime() - deadlineNs < 0;
+        return !isOver.get() && renewals.nanoTime() - deadlineNs < 0;
     }
 
     /** Returns how long the lease is certain to last without another renewal, unless it is revoked or restored. */
     public Duration remaining() {
-        return Duration.ofNanos(Math.max(0, deadlineNs - System.nanoTime()));
+        return Duration.ofNanos(Math.max(0, deadlineNs - renewals.nanoTime()));
     }
 
     /** Completes with the reason when the lease is lost. Never completes after {@link #close}. */
@@ -77,7 +77,7 @@ public final class LeaseKeeping implements AutoCloseable {
         if (isOver.get()) {
             return;
         }
-        long sentNs = System.nanoTime();
+        long sentNs = renewals.nanoTime();
         renewals.send(leaseId).whenComplete((reply, failure) -> {
             lastError = failure == null ? "" : ": " + failure.getMessage();
             if (reply != null) {
@@ -105,7 +105,7 @@ public final class LeaseKeeping implements AutoCloseable {
     }
 
     private void check() {
-        long leftNs = deadlineNs - System.nanoTime();
+        long leftNs = deadlineNs - renewals.nanoTime();
         if (isOver.get()) {
             return;
         }

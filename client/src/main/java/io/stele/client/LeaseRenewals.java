@@ -1,17 +1,15 @@
 package io.stele.client;
 
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
-/** The timer for all leases that a client keeps alive. Its thread starts with the first lease. */
+/** The leases that a client keeps alive. */
 final class LeaseRenewals implements AutoCloseable {
     private final LeaseClient leases;
-    private final Set<LeaseKeeping> kept = ConcurrentHashMap.newKeySet();
-    private ScheduledThreadPoolExecutor executor;
+    private final Set<LeaseKeeping> kept = Collections.synchronizedSet(new LinkedHashSet<>());
     private boolean isClosed;
 
     LeaseRenewals(LeaseClient leases) {
@@ -31,13 +29,6 @@ final class LeaseRenewals implements AutoCloseable {
         if (isClosed) {
             throw new IllegalStateException("the client was closed");
         }
-        if (executor == null) {
-            executor = new ScheduledThreadPoolExecutor(1, task -> {
-                Thread thread = new Thread(task, "stele-client-leases");
-                thread.setDaemon(true);
-                return thread;
-            });
-        }
         kept.add(keeping);
     }
 
@@ -55,28 +46,24 @@ final class LeaseRenewals implements AutoCloseable {
         return "lease expired or revoked" + (mayBeRestored ? ", or the cluster was restored" : "");
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the tasks do not throw
+    long nanoTime() {
+        return leases.owner().scheduler().nanoTime();
+    }
+
+    /** The task runs on a network thread, so it must not block. */
     void schedule(Runnable task, long delayNs) {
-        try {
-            executor.schedule(task, delayNs, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            // The client is closed.
-        }
+        leases.owner().schedule(task, delayNs);
     }
 
     @Override
     public void close() {
         synchronized (this) {
             isClosed = true;
-            if (executor == null) {
-                return;
-            }
-            executor.shutdownNow();
         }
         loseAll(SteleClient.CLOSED);
     }
 
     void loseAll(String why) {
-        kept.forEach(keeping -> keeping.lose(why));
+        List.copyOf(kept).forEach(keeping -> keeping.lose(why));
     }
 }

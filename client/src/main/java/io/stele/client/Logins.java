@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.internal.Background;
 import io.stele.transport.codec.ErrorCode;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -41,8 +40,11 @@ final class Logins {
                 result.completeExceptionally(failure(subject, e));
             }
         });
-        Background.unlessDone(
-                result, timeoutNs, () -> result.completeExceptionally(failure(subject, new TimeoutException())));
+        client.scheduler()
+                .unlessDone(
+                        result,
+                        timeoutNs,
+                        () -> result.completeExceptionally(failure(subject, new TimeoutException())));
         return result;
     }
 

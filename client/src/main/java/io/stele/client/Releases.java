@@ -1,13 +1,11 @@
 package io.stele.client;
 
-import io.stele.client.internal.Background;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** The work that a closing client stops, and then lets delete its keys. See {@link ClientView#beforeClose}. */
@@ -18,16 +16,21 @@ final class Releases {
     private record Work(Runnable stop, CompletableFuture<?> finished) {}
 
     /** Not a concurrent set, which can appear empty while one piece of work succeeds another. */
-    private final Set<Work> pending = Collections.synchronizedSet(new HashSet<>());
+    private final Set<Work> pending = Collections.synchronizedSet(new LinkedHashSet<>());
 
+    private final Scheduler scheduler;
     private volatile boolean isClosing;
+
+    Releases(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
 
     void add(Runnable stop, CompletableFuture<?> finished) {
         Work work = new Work(stop, finished);
         pending.add(work);
         var unused = finished.whenComplete((value, failure) -> pending.remove(work));
         if (isClosing) {
-            Background.EXECUTOR.execute(stop);
+            scheduler.execute(stop);
         }
     }
 
@@ -38,10 +41,10 @@ final class Releases {
     /** Stops all work, and waits for it and for the work that it adds while that is worthwhile. */
     void close(BooleanSupplier isWorthWaiting) {
         isClosing = true;
-        List.copyOf(pending).forEach(work -> Background.EXECUTOR.execute(work.stop));
-        long deadlineNs = System.nanoTime() + WAIT_NS;
-        while (!pending.isEmpty() && deadlineNs - System.nanoTime() > 0 && isWorthWaiting.getAsBoolean()) {
-            LockSupport.parkNanos(POLL_NS);
+        List.copyOf(pending).forEach(work -> scheduler.execute(work.stop));
+        long deadlineNs = scheduler.nanoTime() + WAIT_NS;
+        while (!pending.isEmpty() && deadlineNs - scheduler.nanoTime() > 0 && isWorthWaiting.getAsBoolean()) {
+            scheduler.park(POLL_NS);
         }
     }
 }

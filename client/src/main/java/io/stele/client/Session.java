@@ -109,7 +109,7 @@ final class Session implements ServerHandler {
     private long sweptNs;
 
     /** Silence is counted only from this time, because no reply could be read while this process was paused. */
-    private long awakeNs = System.nanoTime();
+    private long awakeNs;
 
     private boolean hasHeard;
     private boolean hasWaited;
@@ -120,6 +120,7 @@ final class Session implements ServerHandler {
     public Session(ConnectionSlot connectionSlot, Endpoint endpoint, int inFlightMax, long timeoutNs) {
         this.connectionSlot = connectionSlot;
         this.endpoint = endpoint;
+        awakeNs = connectionSlot.nanoTime();
         silenceLimitNs = connectionSlot.silenceLimitNs();
         this.timeoutNs = timeoutNs;
         this.inFlightMax = inFlightMax;
@@ -377,7 +378,8 @@ final class Session implements ServerHandler {
         }
         handler.onReply(token, buffer, offset, length);
         if (isPartial && pending.correlationId == correlationId) {
-            pending.deadlineNs = System.nanoTime() + timeoutNs; // the handler's time does not count against the server
+            pending.deadlineNs =
+                    connectionSlot.nanoTime() + timeoutNs; // the handler's time does not count against the server
         }
     }
 
@@ -394,7 +396,7 @@ final class Session implements ServerHandler {
 
     /** Records that the server is responsive. */
     void heard() {
-        heardNs = System.nanoTime();
+        heardNs = connectionSlot.nanoTime();
     }
 
     /** The outcome of a write, judging by the error reply just decoded. */
@@ -473,7 +475,7 @@ final class Session implements ServerHandler {
     }
 
     private void sweep() {
-        long nowNs = System.nanoTime();
+        long nowNs = connectionSlot.nanoTime();
         boolean wasPaused = nowNs - sweptNs > 4 * SWEEP_INTERVAL_NS;
         sweptNs = nowNs;
         if (wasPaused) {

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Stops the network threads from a separate thread, so that {@code close()} returns even if a handler never does. */
@@ -9,15 +10,27 @@ final class Shutdown {
 
     private final String name;
     private final Runnable task;
+
+    /** Runs the task instead of a new thread, or null. */
+    private final Executor executor;
+
+    private boolean isStarted;
     private volatile Thread thread;
 
-    Shutdown(String name, Runnable task) {
+    Shutdown(String name, Runnable task, Executor executor) {
+        this.executor = executor;
         this.name = name;
         this.task = task;
     }
 
     synchronized void start() {
-        if (thread == null) {
+        if (isStarted) {
+            return;
+        }
+        isStarted = true;
+        if (executor != null) {
+            executor.execute(task);
+        } else {
             thread = new Thread(task, name);
             thread.setDaemon(true);
             thread.start();

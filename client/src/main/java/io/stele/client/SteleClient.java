@@ -1,7 +1,6 @@
 package io.stele.client;
 
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -44,12 +43,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     private final ClientContext context;
-    private final Dialer dialer;
+    private final Connector connector;
     private final ConnectionSlot[] connectionSlots;
     private final CompletableFuture<Void> firstOpen = new CompletableFuture<>();
     private final Endpoints endpoints;
     final Dispatcher dispatcher;
-    final Releases releases = new Releases();
+    final Releases releases;
     private final History history;
     private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
@@ -65,7 +64,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final Authenticator authenticator;
     private final BooleanSupplier networkThreadTest;
     private final boolean isForStreams;
-    private final Shutdown shutdown = new Shutdown("stele-client-close", this::end);
+    private final Shutdown shutdown;
     private final Object streamsLock = new Object();
 
     /** Carries streamed ranges and snapshots, whose handlers may block its network thread. Created on first use. */
@@ -107,6 +106,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /** With a parent, creates the parent's client for streams. */
     private SteleClient(ClientContext context, SteleClient parent) {
         this.context = context;
+        releases = new Releases(context.scheduler);
+        shutdown = new Shutdown("stele-client-close", this::end, context.threads);
         lastFailure = context.endpoints.get(0) + ": no answer in time";
         isForStreams = parent != null;
         endpoints = isForStreams ? parent.endpoints : new Endpoints(context.endpoints, context.loadTls());
@@ -115,15 +116,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
         history = isForStreams ? parent.history : new History(this, this::onRestore);
         leaderMonitor = new LeaderMonitor(this, context);
-        dialer = new Dialer(new DialerContext()
-                .loopCount(context.threadCount)
-                .useEpoll(context.useEpoll)
-                .connectTimeoutNs(context.connectTimeoutNs));
-        networkThreadTest = dialer::inNetworkThread;
+        connector = context.newConnector(new DialerContext().loopCount(context.threadCount));
+        networkThreadTest = connector::inNetworkThread;
         connectionSlots = new ConnectionSlot[context.connectionCount];
-        dispatcher = new Dispatcher(this, context, dialer, connectionSlots);
+        dispatcher = new Dispatcher(this, context, connector, connectionSlots);
         for (int i = 0; i < connectionSlots.length; i++) {
-            connectionSlots[i] = new ConnectionSlot(this, context, dialer, endpoints, i);
+            connectionSlots[i] = new ConnectionSlot(this, context, connector, endpoints, i);
         }
         raw = new RawClient(connectionSlots);
         watch = new WatchClient(context, endpoints, authenticator, history);
@@ -131,7 +129,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             connectionSlot.dial();
         }
         if (context.isCluster()) {
-            dialer.schedule(this::refresh, REFRESH_NS);
+            connector.schedule(this::refresh, REFRESH_NS);
         }
         if (!isForStreams && !context.clusterListeners.isEmpty()) {
             leaderMonitor.start();
@@ -147,7 +145,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private void refresh() {
         if (!dispatcher.isClosed) {
             findLeader();
-            dialer.schedule(this::refresh, REFRESH_NS);
+            connector.schedule(this::refresh, REFRESH_NS);
         }
     }
 
@@ -292,7 +290,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
      */
     public ClusterState clusterState() {
         leaderMonitor.start();
-        if (!leaderMonitor.hasResult() && dispatcher.isConnected() && !dialer.inNetworkThread()) {
+        if (!leaderMonitor.hasResult() && dispatcher.isConnected() && !connector.inNetworkThread()) {
             leaderMonitor.awaitFirstResult();
         }
         return switch (connectionState()) {
@@ -308,6 +306,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     @Override
+    public Scheduler scheduler() {
+        return context.scheduler;
+    }
+
+    @Override
     public boolean isClosed() {
         return releases.isClosing() || dispatcher.isClosed;
     }
@@ -316,7 +319,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         for (ConnectionSlot connectionSlot : connectionSlots) {
             connectionSlot.close();
         }
-        dialer.close();
+        connector.close();
         dispatcher.failWaiting();
         callbacks.hurry();
     }
@@ -395,7 +398,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Whether the caller is an application thread. */
     boolean mayBlock() {
-        return !callbacks.inCallback() && !dialer.inNetworkThread();
+        return !callbacks.inCallback() && !connector.inNetworkThread();
     }
 
     <T> CompletableFuture<T> start(Call<T> call) {
@@ -422,6 +425,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Runs the task on a network thread. */
     void schedule(Runnable task, long delayNs) {
-        dialer.schedule(task, delayNs);
+        connector.schedule(task, delayNs);
     }
 }

@@ -1,18 +1,15 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
-import io.stele.client.internal.Background;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -50,10 +47,10 @@ public final class WatchClient implements AutoCloseable {
     /** Serves watches with non-blocking listeners; null in that instance itself. */
     private final WatchClient nonBlocking;
 
-    private final Shutdown shutdown = new Shutdown("stele-watch-close", this::end);
+    private final Shutdown shutdown;
     private final AtomicLong lastWatchId = new AtomicLong();
     /** Created with the first watch. */
-    private Dialer dialer;
+    private Connector connector;
 
     private volatile boolean isClosed;
 
@@ -85,7 +82,8 @@ public final class WatchClient implements AutoCloseable {
         this.nonBlocking = nonBlocking;
         this.context = context;
         this.endpoints = endpoints;
-        nextEndpoint = ThreadLocalRandom.current().nextInt(1 << 16);
+        shutdown = new Shutdown("stele-watch-close", this::end, context.threads);
+        nextEndpoint = (int) context.scheduler.random(0, 1 << 16);
     }
 
     /** Watches one key, from the moment the server creates the watch. */
@@ -128,7 +126,7 @@ public final class WatchClient implements AutoCloseable {
                 unsentProgressRequests.add(result);
             }
         });
-        Background.unlessDone(
+        context.scheduler.unlessDone(
                 result,
                 context.requestTimeoutNs,
                 () -> result.completeExceptionally(new SteleException(
@@ -198,11 +196,11 @@ public final class WatchClient implements AutoCloseable {
 
     synchronized void beginClose() {
         isClosed = true;
-        if (dialer != null) {
+        if (connector != null) {
             shutdown.start();
         }
         if (!pendingFutures.isEmpty()) {
-            Background.EXECUTOR.execute(
+            context.scheduler.execute(
                     () -> pendingFutures.values().forEach(future -> future.completeExceptionally(failure(CLOSED))));
         }
         if (nonBlocking != null) {
@@ -222,11 +220,11 @@ public final class WatchClient implements AutoCloseable {
     }
 
     synchronized boolean inOwnThread() {
-        return dialer != null && dialer.inNetworkThread();
+        return connector != null && connector.inNetworkThread();
     }
 
     private void end() {
-        dialer.close();
+        connector.close();
         // The watch thread has ended, so this thread may use its state.
         for (Watch watch : new ArrayList<>(watches.values())) {
             end(watch, CLOSED);
@@ -245,7 +243,7 @@ public final class WatchClient implements AutoCloseable {
 
     /** Ends the watches whose revisions belong to the history before a restore. */
     synchronized void onRestore() {
-        if (dialer != null) {
+        if (connector != null) {
             runUnlessClosed(this::endRestored);
         }
         if (nonBlocking != null) {
@@ -277,13 +275,10 @@ public final class WatchClient implements AutoCloseable {
         if (isClosed) {
             return false;
         }
-        if (dialer == null) {
-            dialer = new Dialer(new DialerContext()
-                    .useEpoll(context.useEpoll)
-                    .connectTimeoutNs(context.connectTimeoutNs)
-                    .clientName("stele-java-watch"));
+        if (connector == null) {
+            connector = context.newConnector(new DialerContext().clientName("stele-java-watch"));
         }
-        dialer.execute(task);
+        connector.execute(task);
         return true;
     }
 
@@ -295,7 +290,7 @@ public final class WatchClient implements AutoCloseable {
         }
         Endpoint endpoint = endpoints.inTurn(nextEndpoint++);
         connection = new WatchConnection(this, endpoint);
-        endpoints.dial(dialer, endpoint, connection);
+        endpoints.dial(connector, endpoint, connection);
     }
 
     void opened(WatchConnection opened) {
@@ -325,7 +320,7 @@ public final class WatchClient implements AutoCloseable {
         watch.onLost();
         var unused = authenticator
                 .refresh(watch.authToken)
-                .whenComplete((done, failure) -> dialer.schedule(
+                .whenComplete((done, failure) -> connector.schedule(
                         () -> afterLogin(watch, failure),
                         failure == null ? BACKOFF_MIN_NS * watch.tokenRefreshCount : BACKOFF_MAX_NS));
     }
@@ -365,7 +360,7 @@ public final class WatchClient implements AutoCloseable {
         for (Watch watch : new ArrayList<>(watches.values())) {
             guarded(watch, watch::onDisconnected);
         }
-        dialer.schedule(this::redial, delayNs());
+        connector.schedule(this::redial, delayNs());
     }
 
     private void redial() {
@@ -381,7 +376,7 @@ public final class WatchClient implements AutoCloseable {
             return 0;
         }
         long ceilingNs = Math.min(BACKOFF_MAX_NS, BACKOFF_MIN_NS << Math.min(rounds - 1, 10));
-        return ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs + 1);
+        return context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
     }
 
     /** Fails over from a member that cannot serve watches at present. */

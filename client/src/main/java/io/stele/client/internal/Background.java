@@ -57,7 +57,8 @@ public final class Background {
         EXECUTOR.execute(() -> future.completeExceptionally(cause));
     }
 
-    private static Future<?> schedule(long delayNs, Runnable task) {
+    /** Runs the task on the executor after a delay. */
+    public static Future<?> schedule(long delayNs, Runnable task) {
         return TIMER.schedule(() -> EXECUTOR.execute(task), delayNs, TimeUnit.NANOSECONDS);
     }
 

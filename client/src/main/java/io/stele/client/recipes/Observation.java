@@ -12,7 +12,6 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
-import io.stele.client.internal.Background;
 import io.stele.transport.codec.ErrorCode;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +50,7 @@ public final class Observation implements AutoCloseable, WatchListener {
         client.kv().get(prefix, GetOptions.DEFAULT.withPrefix()).whenComplete((found, failure) -> {
             if (found != null) {
                 // Not on this thread: the listener may block, and would then wait for its own thread.
-                Background.EXECUTOR.execute(() -> begin(found, restoreCount));
+                client.scheduler().execute(() -> begin(found, restoreCount));
             } else if (!isEnd(failure)) {
                 readLater(failure.getMessage());
             }
@@ -63,7 +62,7 @@ public final class Observation implements AutoCloseable, WatchListener {
             isFailing = true;
             LOG.log(System.Logger.Level.WARNING, "cannot observe election {0}, retrying: {1}", prefix, error);
         }
-        Background.after(PAUSE_NS, this::read);
+        client.scheduler().after(PAUSE_NS, this::read);
     }
 
     /** Whether the client was closed. */
@@ -93,7 +92,7 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
         if (restoreCount != client.restoreCount()) { // the candidates may predate the restore
             watch.close();
-            Background.EXECUTOR.execute(this::read);
+            client.scheduler().execute(this::read);
         }
     }
 

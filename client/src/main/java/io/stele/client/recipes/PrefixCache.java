@@ -14,7 +14,6 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
-import io.stele.client.internal.Background;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
@@ -119,7 +118,7 @@ public final class PrefixCache implements AutoCloseable {
      */
     public static PrefixCache start(ClientView client, String prefix, Consumer<WatchEvent> listener) {
         PrefixCache cache = new PrefixCache(client, prefix, listener, GetOptions.DEFAULT, WatchOptions.DEFAULT);
-        Background.EXECUTOR.execute(cache::reload);
+        client.scheduler().execute(cache::reload);
         return cache;
     }
 
@@ -192,7 +191,7 @@ public final class PrefixCache implements AutoCloseable {
 
     /** A revision that changed no cached key brings no event, so ask the server how far the watch is. */
     private void pollProgress(long delayNs) {
-        Background.after(delayNs, () -> {
+        client.scheduler().after(delayNs, () -> {
             if (client.isClosed()) { // a blocked listener would keep the watch from reporting it
                 close();
             }
@@ -220,7 +219,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private void failWaiters(Throwable cause) {
-        waiters.forEach(waiter -> Background.fail(waiter.reached, cause));
+        waiters.forEach(waiter -> client.scheduler().fail(waiter.reached, cause));
     }
 
     private void requireOpen() {
@@ -262,7 +261,7 @@ public final class PrefixCache implements AutoCloseable {
                             }
                             return follow() ? CompletableFuture.completedFuture(null) : load();
                         },
-                        Background.EXECUTOR);
+                        client.scheduler());
     }
 
     private void reload() {
@@ -291,7 +290,7 @@ public final class PrefixCache implements AutoCloseable {
         if (cause instanceof SteleException e && e.code() == ErrorCode.PERMISSION_DENIED) {
             failWaiters(cause);
         }
-        Background.after(RETRY_NS, this::reload);
+        client.scheduler().after(RETRY_NS, this::reload);
     }
 
     /** Returns false if the cluster was restored since the listing. */
@@ -324,7 +323,7 @@ public final class PrefixCache implements AutoCloseable {
                     if (failure == null) {
                         staleness.end(outage);
                     } else {
-                        Background.after(RETRY_NS, () -> catchUp(outage));
+                        client.scheduler().after(RETRY_NS, () -> catchUp(outage));
                     }
                 });
     }
@@ -365,14 +364,16 @@ public final class PrefixCache implements AutoCloseable {
         revision = reached;
         for (Waiter waiter : List.copyOf(waiters)) {
             if (waiter.restoreCount < restoreCount && waiters.remove(waiter)) {
-                Background.fail(
-                        waiter.reached,
-                        new SteleException(
-                                ErrorCode.ABORTED,
-                                Outcome.NOT_APPLIED,
-                                "the cluster was restored before the cache reached revision " + waiter.revision));
+                client.scheduler()
+                        .fail(
+                                waiter.reached,
+                                new SteleException(
+                                        ErrorCode.ABORTED,
+                                        Outcome.NOT_APPLIED,
+                                        "the cluster was restored before the cache reached revision "
+                                                + waiter.revision));
             } else if (waiter.restoreCount == restoreCount && waiter.revision <= reached && waiters.remove(waiter)) {
-                Background.complete(waiter.reached, null);
+                client.scheduler().complete(waiter.reached, null);
             }
         }
     }
@@ -418,7 +419,7 @@ public final class PrefixCache implements AutoCloseable {
         @Override
         public void onReconnected() {
             long ended = outage;
-            Background.EXECUTOR.execute(() -> catchUp(ended));
+            client.scheduler().execute(() -> catchUp(ended));
         }
 
         @Override
@@ -442,7 +443,7 @@ public final class PrefixCache implements AutoCloseable {
             }
             staleness.begin();
             switch (end.cause()) {
-                case COMPACTED -> Background.EXECUTOR.execute(PrefixCache.this::reload);
+                case COMPACTED -> client.scheduler().execute(PrefixCache.this::reload);
                 case REFUSED -> reloadLater(end.toException());
                 case CANCELED, CLOSED -> close();
             }

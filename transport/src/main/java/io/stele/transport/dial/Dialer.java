@@ -100,7 +100,7 @@ public final class Dialer implements AutoCloseable {
     }
 
     private void start(SocketAddress target, String host, int port, Security tls, ServerHandler handler) {
-        ServerConnection connection = new ServerConnection(context, handler);
+        ChannelConnection connection = new ChannelConnection(context, handler);
         Bootstrap bootstrap = new Bootstrap()
                 .group(threads.group())
                 .channel(threads.channelType(target))
@@ -142,7 +142,7 @@ public final class Dialer implements AutoCloseable {
 
     /** Resolves on a separate thread, so that a slow name server does not delay the reading of replies. */
     private void resolve(
-            String host, int port, Bootstrap bootstrap, ServerConnection connection, ServerHandler handler) {
+            String host, int port, Bootstrap bootstrap, ChannelConnection connection, ServerHandler handler) {
         Runnable lookUp = () -> {
             List<InetAddress> found = context.resolver.apply(host);
             InetSocketAddress address = found.isEmpty()
@@ -161,7 +161,7 @@ public final class Dialer implements AutoCloseable {
         }
     }
 
-    private static void connect(Bootstrap bootstrap, ServerConnection connection, SocketAddress address) {
+    private static void connect(Bootstrap bootstrap, ChannelConnection connection, SocketAddress address) {
         bootstrap.connect(address).addListener((ChannelFuture future) -> {
             if (!future.isSuccess()) {
                 connection.failed(NetworkThreads.describe(address) + ": " + reason(address, future.cause()));

@@ -26,7 +26,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     /** A receive buffer that one large frame has grown beyond this is dropped afterwards. */
     private static final int RETAINED_LENGTH_MAX = 8 * 1024 * 1024;
 
-    private final ServerConnection connection;
+    private final ChannelConnection connection;
     private final DialerContext context;
     private final ServerHandler handler;
     private final HeapBuffer view = new HeapBuffer(new byte[0]);
@@ -39,7 +39,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     private boolean isTlsFailure;
     private String ending = "the server closed the connection";
 
-    ServerReader(ServerConnection connection, DialerContext context, ServerHandler handler) {
+    ServerReader(ChannelConnection connection, DialerContext context, ServerHandler handler) {
         this.connection = connection;
         this.context = context;
         this.handler = handler;

@@ -1,0 +1,51 @@
+package io.stele.client.internal;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Carries a client's request and reply frames by other means than Stele's sockets. Not part of the API.
+ *
+ * <p>It names none of the types that the client's jar relocates, so another module can implement it. Receivers and
+ * tasks run on one network thread.
+ */
+public interface Network {
+    /** What a server says of itself when a connection opens. */
+    record Server(long clusterId, long memberId, String name, String version, int wireVersion, int frameLengthMax) {}
+
+    /** One open connection. */
+    interface Link {
+        /** Sends a request frame, which the link may keep and whose correlation ID is set. */
+        void send(byte[] frame);
+
+        /** Sets the token of the requests that are sent after this call. */
+        void credentials(String token);
+
+        /** Closes the connection. {@link Receiver#onClosed} follows. */
+        void close();
+    }
+
+    /** Receives the events of one connection. */
+    interface Receiver {
+        void onOpen(Link link, Server server);
+
+        /** One reply frame, valid only during the call. */
+        void onReply(DirectBuffer buffer, int offset, int length);
+
+        /** The connection has closed or could not be opened. This is the last call. */
+        void onClosed(String text);
+    }
+
+    /** Starts to connect, and returns at once. */
+    void open(String host, int port, boolean isTls, Receiver receiver);
+
+    /** Runs a task on the network thread, in the order of submission. */
+    void execute(Runnable task);
+
+    /** Runs a task on the network thread after a delay. */
+    void schedule(Runnable task, long delayNs);
+
+    boolean inNetworkThread();
+
+    /** Runs the tasks that are due, closes all connections, and ignores all further tasks. */
+    void close();
+}
