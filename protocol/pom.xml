@@ -74,6 +74,11 @@
                   <key>sbe.output.dir</key>
                   <value>${project.build.directory}/generated-sources/sbe</value>
                 </systemProperty>
+                <!-- For MessageSequence.decode. -->
+                <systemProperty>
+                  <key>sbe.java.generate.interfaces</key>
+                  <value>true</value>
+                </systemProperty>
                 <!-- An enum's number from a newer peer decodes to SBE_UNKNOWN, not to an exception. -->
                 <systemProperty>
                   <key>sbe.decode.unknown.enum.values</key>

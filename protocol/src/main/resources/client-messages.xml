@@ -249,6 +249,16 @@
             <validValue name="RENEW" description="Restarts the TTL of the token issued at logIndex">2</validValue>
             <validValue name="EXPIRE" description="Removes tokens last issued or renewed at or before logIndex">3</validValue>
         </enum>
+        <enum name="AlarmAction" encodingType="uint8" description="What an AlarmRequest does; etcd's numbers">
+            <validValue name="LIST" description="Lists the alarms">0</validValue>
+            <validValue name="ACTIVATE" description="Raises an alarm">1</validValue>
+            <validValue name="DISARM" description="Clears an alarm">2</validValue>
+        </enum>
+        <enum name="DowngradeAction" encodingType="uint8" description="What a DowngradeRequest does; etcd's numbers">
+            <validValue name="VALIDATE" description="Checks the target version">0</validValue>
+            <validValue name="ENABLE" description="Records the target version">1</validValue>
+            <validValue name="CANCEL" description="Clears the target version">2</validValue>
+        </enum>
         <enum name="PermissionType" encodingType="uint8" description="The access to a key range; NULL_VAL: none was given">
             <validValue name="READ">0</validValue>
             <validValue name="WRITE">1</validValue>
@@ -491,9 +501,9 @@
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="memberId" id="2" type="int64" description="Member; 0 when it is to be added"/>
         <field name="operation" id="3" type="uint8" description="1 add, 2 add as learner, 3 promote, 4 remove, 5 update its peer URLs, 6 publish its name and client URLs; from feature level 3: 7 add as a learner that the leader promotes once it has caught up, 8 replace it with a learner, whose ID the reply has"/>
-        <data name="name" id="4" type="varText" description="6: name"/>
-        <data name="peerUrls" id="5" type="varText" description="1, 2, 5, 7, 8: comma-separated"/>
-        <data name="clientUrls" id="6" type="varText" description="6, 8: comma-separated"/>
+        <data name="name" id="4" type="varText" description="PUBLISH: name"/>
+        <data name="peerUrls" id="5" type="varText" description="Additions, UPDATE, REPLACE: comma-separated"/>
+        <data name="clientUrls" id="6" type="varText" description="PUBLISH, REPLACE: comma-separated"/>
     </sbe:message>
     <sbe:message name="MoveLeaderRequest" id="32" semanticType="REQUEST" description="Requests a leadership transfer">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
@@ -504,7 +514,7 @@
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
         <field name="memberId" id="4" type="int64" description="Member that it is about; 0: none in particular"/>
-        <field name="action" id="5" type="uint8" description="0 lists, 1 raises, 2 disarms"/>
+        <field name="action" id="5" type="AlarmAction" description="What to do"/>
         <field name="alarm" id="6" type="uint8" description="1 NOSPACE, 2 CORRUPT; when listing, 0: all"/>
         <field name="cause" id="7" type="uint8" description="0: only an operator disarms it; 1: the leader disarms it when a majority of the members agrees"/>
     </sbe:message>
@@ -518,8 +528,8 @@
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
-        <field name="action" id="4" type="uint8" description="0 validates, 1 enables, 2 cancels"/>
-        <data name="targetVersion" id="5" type="varText" description="0, 1: major.minor, with or without a patch"/>
+        <field name="action" id="4" type="DowngradeAction" description="What to do"/>
+        <data name="targetVersion" id="5" type="varText" description="VALIDATE, ENABLE: major.minor, with or without a patch"/>
     </sbe:message>
     <sbe:message name="HashKvRequest" id="38" semanticType="REQUEST" description="Asks the member for a checksum of its history; CancelRequest stops it">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>

@@ -1,12 +1,12 @@
 package io.stele.client;
 
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.AlarmAction;
+import io.stele.transport.codec.DowngradeAction;
 import java.util.concurrent.CompletableFuture;
 
 /** Status, alarms, snapshots and leadership transfer. To address a specific member, connect to its endpoint only. */
 public final class MaintenanceClient {
-    private static final int ASK = 0;
-    private static final int LIFT = 2;
 
     private final SteleClient client;
 
@@ -26,17 +26,17 @@ public final class MaintenanceClient {
 
     /** Lists the active alarms of all members. */
     public CompletableFuture<AlarmResult> alarms() {
-        return alarm(ASK, 0, 0);
+        return alarm(AlarmAction.LIST, 0, 0);
     }
 
     /** Disarms an alarm. The result contains the alarm if it was active. */
     public CompletableFuture<AlarmResult> disarm(Alarm alarm) {
-        return alarm(LIFT, alarm.memberId(), alarm.kind().number());
+        return alarm(AlarmAction.DISARM, alarm.memberId(), alarm.kind().number());
     }
 
-    private CompletableFuture<AlarmResult> alarm(int action, long memberId, int kind) {
+    private CompletableFuture<AlarmResult> alarm(AlarmAction action, long memberId, int kind) {
         byte[] request = client.writer().alarm(action, memberId, kind);
-        return client.start(Call.of(client, request, action != ASK, ReplyReader::alarms));
+        return client.start(Call.of(client, request, action != AlarmAction.LIST, ReplyReader::alarms));
     }
 
     /**
@@ -44,8 +44,10 @@ public final class MaintenanceClient {
      * 0 and 1. See {@link #version} for the feature level, which decides whether a rollback is possible.
      */
     public CompletableFuture<DowngradeResult> downgrade(int action, String targetVersion) {
-        byte[] request = client.writer().downgrade(action, targetVersion);
-        return client.start(Call.of(client, request, action != ASK, ReplyReader::downgrade));
+        DowngradeAction known =
+                action == (short) action ? DowngradeAction.get((short) action) : DowngradeAction.SBE_UNKNOWN;
+        byte[] request = client.writer().downgrade(known, targetVersion);
+        return client.start(Call.of(client, request, known != DowngradeAction.VALIDATE, ReplyReader::downgrade));
     }
 
     /** Has no effect, because Stele reclaims space continuously. Exists for compatibility with etcd. */

@@ -25,9 +25,11 @@ import io.stele.transport.ApiError;
 import io.stele.transport.MessageTable;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.Access;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.CloseSessionRequestEncoder;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionRequestEncoder;
 import io.stele.transport.codec.PingRequestEncoder;
@@ -230,15 +232,15 @@ final class PermissionMatrixTest {
                 ok(Role.NO_ROLE, out.memberList(true)),
                 of(Role.ROOT, Status.Code.NOT_FOUND, out.memberChange(MemberChange.REMOVE, 9, List.of())),
                 of(Role.ROOT, Status.Code.FAILED_PRECONDITION, out.moveLeader(9)),
-                ok(Role.NO_ROLE, out.alarm(0, 0, 0)),
-                ok(Role.ROOT, out.alarm(2, 0, 1)),
+                ok(Role.NO_ROLE, out.alarm(AlarmAction.LIST, 0, 0)),
+                ok(Role.ROOT, out.alarm(AlarmAction.DISARM, 0, 1)),
                 ok(Role.NO_ROLE, out.status()),
                 ok(Role.ANONYMOUS, out.metrics()),
                 ok(Role.ROOT, out.diagnostics()),
                 ok(Role.ROOT, out.snapshot()),
                 ok(Role.ROOT, out.defragment()),
                 ok(Role.ROOT, out.hashKv(0)),
-                ok(Role.ROOT, out.downgrade(2, "")),
+                ok(Role.ROOT, out.downgrade(DowngradeAction.CANCEL, "")),
                 ok(Role.ROOT, out.auth(AuthChangeRequest.of(AuthChange.USER_GRANT, "reader", "reader"))),
                 ok(Role.ROOT, out.auth(AuthQuestion.USERS, "")),
                 ok(Role.ANONYMOUS, out.auth(AuthQuestion.STATUS, "")),

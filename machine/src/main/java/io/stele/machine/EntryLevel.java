@@ -1,7 +1,5 @@
 package io.stele.machine;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.cluster.MemberTable;
@@ -11,9 +9,11 @@ import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.codec.DowngradeRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.IndexCreateRequestDecoder;
@@ -25,25 +25,32 @@ import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import io.stele.transport.codec.TokenAction;
 import io.stele.transport.codec.TokenRequestDecoder;
-import java.util.Locale;
 import org.agrona.DirectBuffer;
 
 /**
  * The feature level that a member needs to apply a log entry. Skipping an entry would make members diverge, so anything
  * that this build does not know counts as a level above its own. Every request that passes validation is known.
+ * Reusable on one thread.
  */
 public final class EntryLevel {
     /** The first byte of a membership change. */
     private static final int MEMBERSHIP_VERSION = 1;
 
-    private EntryLevel() {}
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final FeatureLevelRequestDecoder featureLevel = new FeatureLevelRequestDecoder();
+    private final RangeRequestDecoder range = new RangeRequestDecoder();
+    private final AuthChangeRequestDecoder authChange = new AuthChangeRequestDecoder();
+    private final AlarmRequestDecoder alarm = new AlarmRequestDecoder();
+    private final DowngradeRequestDecoder downgrade = new DowngradeRequestDecoder();
+    private final IndexCreateRequestDecoder indexCreate = new IndexCreateRequestDecoder();
+    private final TokenRequestDecoder token = new TokenRequestDecoder();
 
     /**
      * Returns the level that the entry needs. Allocates only for a membership change.
      *
      * @throws UnsupportedVersionException if it is above {@code supportedLevel}
      */
-    public static int require(byte entryType, DirectBuffer buffer, int offset, int length, int supportedLevel) {
+    public int require(byte entryType, DirectBuffer buffer, int offset, int length, int supportedLevel) {
         int level = switch (entryType) {
             case StateMachine.NOOP -> FeatureLevel.BASE;
             case StateMachine.MEMBERSHIP -> membership(buffer, offset, length);
@@ -68,11 +75,11 @@ public final class EntryLevel {
         if (length == 0) {
             return FeatureLevel.BASE;
         }
-        requireKnown("membership format", uint8(buffer, offset), MEMBERSHIP_VERSION);
+        requireKnown("membership format", buffer.getByte(offset) & 0xFF, MEMBERSHIP_VERSION);
         return MemberTable.marksAutoPromotion(buffer, offset, length) ? FeatureLevel.AUTO_PROMOTION : FeatureLevel.BASE;
     }
 
-    private static int command(DirectBuffer buffer, int offset, int length) {
+    private int command(DirectBuffer buffer, int offset, int length) {
         int limit = offset + length;
         int at = offset + measure(buffer, offset, limit);
         RequestType type = RequestType.of(buffer, offset);
@@ -102,31 +109,51 @@ public final class EntryLevel {
         return length;
     }
 
-    /** The level of the row, after checking the enum fields that select what the message does. */
-    private static int message(RequestType type, DirectBuffer buffer, int offset) {
-        int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
-        if (type == RequestType.FEATURE_LEVEL) {
-            // Proposed at the old level, but only a member of the new one can apply it.
-            int level =
-                    buffer.getShort(body + FeatureLevelRequestDecoder.levelEncodingOffset(), LITTLE_ENDIAN) & 0xFFFF;
-            return Math.max(FeatureLevel.AUTH, level);
-        }
-        for (EnumField field : EnumField.ALL) {
-            if (field.type == type) {
-                requireKnown(field.label, uint8(buffer, body + field.offset), field.valueMax);
+    /**
+     * The level of the row, after checking the enum fields that select what the message does. Comparisons are not
+     * checked: etcd defines the outcome of their unknown values.
+     */
+    private int message(RequestType type, DirectBuffer buffer, int offset) {
+        switch (type) {
+            case FEATURE_LEVEL -> {
+                // Proposed at the old level, but only a member of the new one can apply it.
+                return Math.max(
+                        FeatureLevel.AUTH,
+                        featureLevel.wrapAndApplyHeader(buffer, offset, header).level());
             }
-        }
-        // Other changes ignore the permission, and may carry any value there.
-        if (type == RequestType.AUTH_CHANGE
-                && uint8(buffer, body + EnumField.AUTH_CHANGE.offset) == AuthChange.ROLE_GRANT.value()) {
-            int permission = uint8(buffer, body + AuthChangeRequestDecoder.permissionEncodingOffset());
-            requireKnown("permission type", permission, PermissionType.READWRITE.value());
+            case RANGE -> {
+                range.wrapAndApplyHeader(buffer, offset, header);
+                requireKnown("sort order", range.sortOrderRaw(), SortOrder.DESCEND.value());
+                requireKnown("sort target", range.sortTargetRaw(), SortTarget.VALUE.value());
+            }
+            case AUTH_CHANGE -> {
+                authChange.wrapAndApplyHeader(buffer, offset, header);
+                requireKnown("auth change", authChange.changeRaw(), AuthChange.ROLE_REVOKE.value());
+                // Other changes ignore the permission, and may carry any value there.
+                if (authChange.change() == AuthChange.ROLE_GRANT) {
+                    requireKnown("permission type", authChange.permissionRaw(), PermissionType.READWRITE.value());
+                }
+            }
+            case ALARM -> {
+                alarm.wrapAndApplyHeader(buffer, offset, header);
+                requireKnown("alarm action", alarm.actionRaw(), AlarmAction.DISARM.value());
+                requireKnown("alarm type", alarm.alarm(), AlarmTable.CORRUPT);
+            }
+            case DOWNGRADE -> {
+                downgrade.wrapAndApplyHeader(buffer, offset, header);
+                requireKnown("downgrade action", downgrade.actionRaw(), DowngradeAction.CANCEL.value());
+            }
+            case INDEX_CREATE -> {
+                indexCreate.wrapAndApplyHeader(buffer, offset, header);
+                requireKnown("index format", indexCreate.formatRaw(), LabelFormat.KUBERNETES.value());
+            }
+            case TOKEN -> {
+                token.wrapAndApplyHeader(buffer, offset, header);
+                requireKnown("token action", token.actionRaw(), TokenAction.EXPIRE.value());
+            }
+            default -> {} // has no such field
         }
         return type.featureLevel();
-    }
-
-    private static int uint8(DirectBuffer buffer, int offset) {
-        return buffer.getByte(offset) & 0xFF;
     }
 
     private static void requireKnown(String what, int value, int valueMax) {
@@ -140,37 +167,5 @@ public final class EntryLevel {
                 "a log entry has the unknown " + what + " " + value + ": its lowest possible feature level",
                 FeatureLevel.CURRENT + 1L,
                 FeatureLevel.CURRENT);
-    }
-
-    /** Comparisons are not listed: etcd defines the outcome of their unknown values. */
-    private enum EnumField {
-        SORT_ORDER(RequestType.RANGE, RangeRequestDecoder.sortOrderEncodingOffset(), SortOrder.DESCEND.value()),
-        SORT_TARGET(RequestType.RANGE, RangeRequestDecoder.sortTargetEncodingOffset(), SortTarget.VALUE.value()),
-        AUTH_CHANGE(
-                RequestType.AUTH_CHANGE,
-                AuthChangeRequestDecoder.changeEncodingOffset(),
-                AuthChange.ROLE_REVOKE.value()),
-        ALARM_ACTION(RequestType.ALARM, AlarmRequestDecoder.actionEncodingOffset(), RequestCheck.ACTION_MAX),
-        ALARM_TYPE(RequestType.ALARM, AlarmRequestDecoder.alarmEncodingOffset(), AlarmTable.CORRUPT),
-        DOWNGRADE_ACTION(
-                RequestType.DOWNGRADE, DowngradeRequestDecoder.actionEncodingOffset(), RequestCheck.ACTION_MAX),
-        INDEX_FORMAT(
-                RequestType.INDEX_CREATE,
-                IndexCreateRequestDecoder.formatEncodingOffset(),
-                LabelFormat.KUBERNETES.value()),
-        TOKEN_ACTION(RequestType.TOKEN, TokenRequestDecoder.actionEncodingOffset(), TokenAction.EXPIRE.value());
-
-        private static final EnumField[] ALL = values();
-
-        private final String label = name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        private final RequestType type;
-        private final int offset;
-        private final int valueMax;
-
-        EnumField(RequestType type, int offset, int valueMax) {
-            this.type = type;
-            this.offset = offset;
-            this.valueMax = valueMax;
-        }
     }
 }

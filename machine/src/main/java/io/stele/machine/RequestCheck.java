@@ -9,9 +9,11 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.request.Validator;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.codec.DowngradeRequestDecoder;
 import io.stele.transport.codec.IndexCreateRequestDecoder;
 import io.stele.transport.codec.LabelFormat;
@@ -22,6 +24,9 @@ import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.transport.view.BytesView;
+import io.stele.transport.view.KeyRangeView;
+import io.stele.transport.view.PutView;
 import org.agrona.DirectBuffer;
 
 /**
@@ -32,9 +37,6 @@ import org.agrona.DirectBuffer;
  * too large.
  */
 final class RequestCheck {
-    /** Alarm and downgrade actions: 0 gets or validates, 1 activates, 2 cancels. */
-    static final int ACTION_MAX = 2;
-
     /** Bounds what an unauthenticated caller can make a member queue. */
     private static final int LOGIN_LENGTH_MAX = 4096;
 
@@ -42,12 +44,14 @@ final class RequestCheck {
     private final int keyLengthMax;
     private final LeaseTable leases;
     private final MessageSequence sequence = new MessageSequence();
-    private final PutRequestDecoder put = new PutRequestDecoder();
+    private final PutView put = new PutView();
     private final RangeRequestDecoder range = new RangeRequestDecoder();
-    private final DeleteRangeRequestDecoder delete = new DeleteRangeRequestDecoder();
-    private final CompareDecoder compare = new CompareDecoder();
+    private final KeyRangeView keys = new KeyRangeView();
     private final TxnRequestDecoder txn = new TxnRequestDecoder();
     private final LeaseGrantRequestDecoder grant = new LeaseGrantRequestDecoder();
+    private final IndexCreateRequestDecoder indexCreate = new IndexCreateRequestDecoder();
+    private final AlarmRequestDecoder alarm = new AlarmRequestDecoder();
+    private final DowngradeRequestDecoder downgrade = new DowngradeRequestDecoder();
     private final AuthCheck authCheck;
     private final Level[] levels = new Level[MachineLimits.TXN_DEPTH_MAX + 1];
     private DirectBuffer buffer;
@@ -89,7 +93,7 @@ final class RequestCheck {
             case LOGIN -> length > LOGIN_LENGTH_MAX ? ApiError.AUTH_FAILED : null;
             case ALARM -> checkAlarm();
             case INDEX_CREATE -> checkIndexFormat();
-            case SELECT -> checkSelect();
+            case SELECT -> checkKeyRange();
             case DOWNGRADE -> checkDowngrade();
         };
         if (error != null || validator == Validator.NONE) {
@@ -104,34 +108,28 @@ final class RequestCheck {
         if (leases.count() >= limits.leasesMax()) {
             return ApiError.TOO_MANY_REQUESTS;
         }
-        grant.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(grant);
         return grant.ttl() > MachineLimits.LEASE_TTL_MAX ? ApiError.LEASE_TTL_TOO_LARGE : null;
     }
 
     private ApiError checkIndexFormat() {
-        int format = buffer.getByte(sequence.bodyOffset() + IndexCreateRequestDecoder.formatEncodingOffset()) & 0xFF;
+        int format = sequence.decode(indexCreate).formatRaw();
         return format > LabelFormat.KUBERNETES.value() ? ApiError.INDEX_FORMAT_UNKNOWN : null;
     }
 
-    private ApiError checkSelect() {
-        int keyAt = sequence.bodyOffset() + sequence.blockLength();
-        int keyLength = noteKey(keyAt);
-        noteKey(keyAt + Integer.BYTES + keyLength);
-        return keyLength == 0 ? ApiError.KEY_NOT_PROVIDED : null;
-    }
-
     private ApiError checkAlarm() {
-        AlarmRequestDecoder alarm = new AlarmRequestDecoder()
-                .wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        return alarm.action() > ACTION_MAX || alarm.alarm() > AlarmTable.CORRUPT ? ApiError.UNIMPLEMENTED : null;
+        sequence.decode(alarm);
+        return alarm.actionRaw() > AlarmAction.DISARM.value() || alarm.alarm() > AlarmTable.CORRUPT
+                ? ApiError.UNIMPLEMENTED
+                : null;
     }
 
     /** Only cancelling passes: it clears a target that the first release let an operator set. */
     private ApiError checkDowngrade() {
-        DowngradeRequestDecoder downgrade = new DowngradeRequestDecoder()
-                .wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        if (downgrade.action() >= ACTION_MAX) {
-            return downgrade.action() == ACTION_MAX ? null : ApiError.UNIMPLEMENTED;
+        sequence.decode(downgrade);
+        DowngradeAction action = downgrade.action();
+        if (action != DowngradeAction.VALIDATE && action != DowngradeAction.ENABLE) {
+            return action == DowngradeAction.CANCEL ? null : ApiError.UNIMPLEMENTED;
         }
         int target = DowngradeTarget.parse(downgrade.targetVersion());
         if (target < 0) {
@@ -155,7 +153,7 @@ final class RequestCheck {
 
     /** On a TxnRequest; leaves the sequence after its last part. */
     private ApiError checkTxn(int operationsMax, int depth) {
-        txn.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(txn);
         long compares = txn.compareCount();
         long successes = txn.successCount();
         long failures = txn.failureCount();
@@ -165,12 +163,9 @@ final class RequestCheck {
         }
         for (long i = 0; i < compares; i++) {
             sequence.next(CompareDecoder.TEMPLATE_ID);
-            compare.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-            int keyLength = noteKey(compare.limit());
-            compare.skipKey();
-            noteKey(compare.limit());
-            if (keyLength == 0) {
-                return ApiError.KEY_NOT_PROVIDED;
+            ApiError error = checkKeyRange();
+            if (error != null) {
+                return error;
             }
         }
         for (long i = 0; i < successes + failures; i++) {
@@ -187,57 +182,47 @@ final class RequestCheck {
         return switch (sequence.templateId()) {
             case PutRequestDecoder.TEMPLATE_ID -> checkPut();
             case RangeRequestDecoder.TEMPLATE_ID -> checkRange();
-            case DeleteRangeRequestDecoder.TEMPLATE_ID -> checkDelete();
+            case DeleteRangeRequestDecoder.TEMPLATE_ID -> checkKeyRange();
             case TxnRequestDecoder.TEMPLATE_ID -> checkTxn(operationsMax, depth + 1);
             default -> ApiError.KEY_NOT_FOUND; // an empty operation gets etcd's error
         };
     }
 
     private ApiError checkPut() {
-        put.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        PutFlagsDecoder flags = put.flags();
-        if (noteKey(put.limit()) == 0) {
+        PutFlagsDecoder flags = put.wrap(sequence).flags();
+        noteLength(put.key());
+        if (put.key().isEmpty()) {
             return ApiError.KEY_NOT_PROVIDED;
         }
-        put.skipKey();
-        if (flags.ignoreValue() && put.valueLength() != 0) {
+        if (flags.ignoreValue() && !put.value().isEmpty()) {
             return ApiError.VALUE_PROVIDED;
         }
         return flags.ignoreLease() && put.lease() != 0 ? ApiError.LEASE_PROVIDED : null;
     }
 
     private ApiError checkRange() {
-        range.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        if (noteKey(range.limit()) == 0) {
-            return ApiError.KEY_NOT_PROVIDED;
-        }
-        boolean known =
+        ApiError error = checkKeyRange();
+        sequence.decode(range);
+        boolean isKnown =
                 range.sortOrderRaw() <= SortOrder.DESCEND.value() && range.sortTargetRaw() <= SortTarget.VALUE.value();
-        range.skipKey();
-        noteKey(range.limit());
-        return known ? null : ApiError.INVALID_SORT_OPTION;
+        return error != null || isKnown ? error : ApiError.INVALID_SORT_OPTION;
     }
 
-    private ApiError checkDelete() {
-        delete.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        if (noteKey(delete.limit()) == 0) {
-            return ApiError.KEY_NOT_PROVIDED;
-        }
-        delete.skipKey();
-        noteKey(delete.limit());
-        return null;
+    private ApiError checkKeyRange() {
+        keys.wrap(sequence);
+        noteLength(keys.key());
+        noteLength(keys.rangeEnd());
+        return keys.key().isEmpty() ? ApiError.KEY_NOT_PROVIDED : null;
     }
 
-    /** Length of the key (or range end) whose length field is at {@code limit}. */
-    private int noteKey(int limit) {
-        int length = buffer.getInt(limit, PutRequestDecoder.BYTE_ORDER);
-        keyTooLong |= length > keyLengthMax;
-        return length;
+    /** A key that is too long is reported last, after every error that etcd has. */
+    private void noteLength(BytesView key) {
+        keyTooLong |= key.length() > keyLengthMax;
     }
 
     /** On a TxnRequest: fills both of a level's claims; false when a key is changed twice. */
     private boolean claimBranches(int depth) {
-        txn.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(txn);
         long compares = txn.compareCount();
         long successes = txn.successCount();
         long failures = txn.failureCount();
@@ -282,19 +267,17 @@ final class RequestCheck {
     }
 
     private void claimDeletion(KeyClaims claims) {
-        delete.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        int keyLength = delete.keyLength();
-        int keyOffset = delete.limit() + DeleteRangeRequestDecoder.keyHeaderLength();
-        delete.skipKey();
-        int endOffset = delete.limit() + DeleteRangeRequestDecoder.rangeEndHeaderLength();
-        claims.addDeletion(keyOffset, keyLength, endOffset, delete.rangeEndLength());
+        BytesView key = keys.wrap(sequence).key();
+        claims.addDeletion(
+                key.offset(),
+                key.length(),
+                keys.rangeEnd().offset(),
+                keys.rangeEnd().length());
     }
 
     private boolean claimPut(KeyClaims claims) {
-        put.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        int keyOffset = put.limit() + PutRequestDecoder.keyHeaderLength();
-        int keyLength = put.keyLength();
-        return !claims.isDeleted(keyOffset, keyLength) && claims.addPut(keyOffset, keyLength);
+        BytesView key = put.wrap(sequence).key();
+        return !claims.isDeleted(key.offset(), key.length()) && claims.addPut(key.offset(), key.length());
     }
 
     private boolean claimInner(KeyClaims claims, int depth) {

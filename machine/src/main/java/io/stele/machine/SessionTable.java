@@ -24,7 +24,6 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,9 +49,6 @@ final class SessionTable {
 
     /** Sessions are evicted in batches, so that not every opening has to search the table. */
     static final int EVICTION_BATCH = 16;
-
-    private static final int SESSION_OFFSET = PutRequestDecoder.sessionIdEncodingOffset();
-    private static final int SEQUENCE_OFFSET = PutRequestDecoder.sequenceEncodingOffset();
 
     /** The result of looking a write up. */
     enum Verdict {
@@ -98,11 +94,11 @@ final class SessionTable {
 
     /** Whether the current request is a write with a session, which must be deduplicated. */
     static boolean concerns(RequestType type, MessageSequence request) {
-        return type.effect().isDeduplicated() && sessionId(request) != 0;
+        return type.effect().isDeduplicated() && request.sessionId() != 0;
     }
 
     static long sessionId(MessageSequence request) {
-        return request.buffer().getLong(request.bodyOffset() + SESSION_OFFSET, PutRequestDecoder.BYTE_ORDER);
+        return request.sessionId();
     }
 
     /** The user that opened the session; empty if authentication was disabled then, or there is no such session. */
@@ -130,8 +126,8 @@ final class SessionTable {
 
     /** Looks a write up. {@link #remember} or {@link #replay} may follow, with nothing else in between. */
     Verdict look(MessageSequence request) {
-        sessionId = sessionId(request);
-        sequence = request.buffer().getLong(request.bodyOffset() + SEQUENCE_OFFSET, PutRequestDecoder.BYTE_ORDER);
+        sessionId = request.sessionId();
+        sequence = request.sessionSequence();
         if (sequence <= 0) {
             return Verdict.OVERTAKEN;
         }

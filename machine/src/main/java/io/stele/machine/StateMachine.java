@@ -42,6 +42,7 @@ public final class StateMachine implements MachineView {
     /** Type of the log entries that change the membership. */
     public static final byte MEMBERSHIP = 2;
 
+    private final EntryLevel entryLevel = new EntryLevel();
     private final StateParts state;
     private final Commands commands;
     private final Reads reads;
@@ -233,7 +234,7 @@ public final class StateMachine implements MachineView {
             int length,
             boolean isAwaited,
             Fetch fetch) {
-        EntryLevel.require(entryType, buffer, offset, length, state.limits.featureLevelMax());
+        entryLevel.require(entryType, buffer, offset, length, state.limits.featureLevelMax());
         return (entryType != COMMAND && entryType != PrincipalEntry.TYPE)
                 || state.space.prefetcher.run(
                         fetch, () -> commands.fetch(logIndex, entryType, buffer, offset, length, isAwaited));
@@ -262,7 +263,7 @@ public final class StateMachine implements MachineView {
             throw new IllegalStateException(
                     "cannot apply entry " + logIndex + " at applied index " + state.metadata.appliedIndex());
         }
-        EntryLevel.require(entryType, buffer, offset, length, state.limits.featureLevelMax());
+        entryLevel.require(entryType, buffer, offset, length, state.limits.featureLevelMax());
         if (entryType == COMMAND || entryType == PrincipalEntry.TYPE) {
             commands.apply(logIndex, term, entryType, buffer, offset, length, entryCrc, reply);
         } else if (entryType == MEMBERSHIP) {

@@ -5,17 +5,15 @@ import io.stele.machine.cluster.DowngradeTarget;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.codec.DowngradeRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Executes alarm and downgrade requests. */
 final class SystemOperations {
-    private static final int GET = 0;
-    private static final int RAISE = 1;
-    private static final int LIFT = 2;
-    private static final int ANNOUNCE = 1;
 
     private final AlarmTable alarms;
     private final DowngradeTarget downgrade;
@@ -28,18 +26,18 @@ final class SystemOperations {
     }
 
     void alarm(MessageSequence request, long revision, ReplyEncoder reply) {
-        alarm.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(alarm);
         List<AlarmTable.Alarm> answer = new ArrayList<>();
         int kind = alarm.alarm();
         boolean isKnown = kind == AlarmTable.NO_SPACE || kind == AlarmTable.CORRUPT;
         AlarmTable.Alarm changed = switch (alarm.action()) {
-            case RAISE -> isKnown ? alarms.raise(kind, alarm.memberId(), alarm.cause()) : null;
-            case LIFT -> isKnown ? alarms.lift(kind, alarm.memberId()) : null;
-            default -> null;
+            case ACTIVATE -> isKnown ? alarms.raise(kind, alarm.memberId(), alarm.cause()) : null;
+            case DISARM -> isKnown ? alarms.lift(kind, alarm.memberId()) : null;
+            case LIST, NULL_VAL, SBE_UNKNOWN -> null;
         };
         if (changed != null) {
             answer.add(changed);
-        } else if (alarm.action() == GET) {
+        } else if (alarm.action() == AlarmAction.LIST) {
             alarms.alarms().stream()
                     .filter(raised -> kind == 0 || raised.alarm() == kind)
                     .forEach(answer::add);
@@ -51,14 +49,14 @@ final class SystemOperations {
 
     /** Enabling is refused at validation, but logs of the first release may contain it. */
     void downgrade(MessageSequence request, String clusterVersion, long revision, ReplyEncoder reply) {
-        change.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
-        if (change.action() == ANNOUNCE && downgrade.isSet()) {
+        request.decode(change);
+        if (change.action() == DowngradeAction.ENABLE && downgrade.isSet()) {
             if (reply != null) {
                 reply.error(ApiError.DOWNGRADE_IN_PROGRESS, change.correlationId(), revision);
             }
             return;
         }
-        if (change.action() == ANNOUNCE) {
+        if (change.action() == DowngradeAction.ENABLE) {
             downgrade.set(Math.max(0, DowngradeTarget.parse(change.targetVersion())));
         } else {
             downgrade.clear();

@@ -147,7 +147,7 @@ class FeatureLevelTest {
         assertEquals(2, levelOf(change(AuthChange.ENABLE, "", "")));
         DirectBuffer put = AuthRequests.of(Request.put("k", "v".repeat(RequestLevel.BASE_LENGTH_MAX)));
         assertEquals(2, levelOf(put));
-        assertEquals(2, EntryLevel.require(StateMachine.COMMAND, put, 0, put.capacity(), 2));
+        assertEquals(2, new EntryLevel().require(StateMachine.COMMAND, put, 0, put.capacity(), 2));
     }
 
     private static DirectBuffer memberChange(int operation, String peerUrls, String clientUrls) {

@@ -6,6 +6,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
+import org.agrona.sbe.MessageDecoderFlyweight;
 
 /**
  * Walks the messages of one frame, first to last, without decoding them. Every length is checked against the frame
@@ -19,7 +20,7 @@ import org.agrona.DirectBuffer;
  *   ^ messageOffset                               ^ bodyOffset                  ^ position
  * </pre>
  *
- * <p>To decode: {@code decoder.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version())}.
+ * <p>To read the current message, use {@link #decode} or a view from {@link io.stele.transport.view}.
  */
 public final class MessageSequence {
     /** Result of {@link #measure}: the lengths do not form a valid message. */
@@ -74,6 +75,38 @@ public final class MessageSequence {
         if (!next() || templateId != expectedTemplateId) {
             throw new MalformedMessageException("expected message " + expectedTemplateId + ", found " + templateId);
         }
+    }
+
+    /** Starts on a frame and moves to its first message. */
+    public MessageSequence first(DirectBuffer frame, int offset, int length) {
+        if (!wrap(frame, offset, length).next()) {
+            throw new MalformedMessageException("the frame has no message");
+        }
+        return this;
+    }
+
+    /** Points a generated decoder at the current message, which must be of the decoder's type. */
+    public <D extends MessageDecoderFlyweight> D decode(D decoder) {
+        if (decoder.sbeTemplateId() != templateId) {
+            throw new MalformedMessageException(
+                    "expected message " + decoder.sbeTemplateId() + ", found " + templateId);
+        }
+        decoder.wrap(buffer, bodyOffset(), blockLength, version);
+        return decoder;
+    }
+
+    /** The session that deduplicates the current request; 0 if it names none or cannot have one. */
+    public long sessionId() {
+        return int64(MessageTable.sessionIdOffset(templateId));
+    }
+
+    /** The current request's number in its session; 0 if it cannot have one. */
+    public long sessionSequence() {
+        return int64(MessageTable.sequenceOffset(templateId));
+    }
+
+    private long int64(int fieldOffset) {
+        return fieldOffset < 0 ? 0 : buffer.getLong(bodyOffset() + fieldOffset, LITTLE_ENDIAN);
     }
 
     /** Moves past the current message and all its parts, such as the operations of a {@code TxnRequest}. */

@@ -63,6 +63,16 @@ public final class MessageTable {
         return row(templateId).timingsOffset;
     }
 
+    /** Offset in the block of the {@code sessionId} of a write; -1 if there is none. */
+    static int sessionIdOffset(int templateId) {
+        return row(templateId).sessionIdOffset;
+    }
+
+    /** Offset in the block of a write's {@code sequence} in its session; -1 if there is none. */
+    static int sequenceOffset(int templateId) {
+        return row(templateId).sequenceOffset;
+    }
+
     private static Row row(int templateId) {
         return templateId <= TEMPLATE_ID_MAX ? ROWS[templateId] : UNKNOWN_ROW;
     }
@@ -89,6 +99,11 @@ public final class MessageTable {
                 if (setsWithTimings.contains(type)) {
                     row.timingsOffset = row.blockLengthMin;
                 }
+                switch (tag.attribute("name")) {
+                    case "sessionId" -> row.sessionIdOffset = row.blockLengthMin;
+                    case "sequence" -> row.sequenceOffset = row.blockLengthMin;
+                    default -> {} // read by the generated decoders only
+                }
                 row.blockLengthMin += integerLength(encodings.getOrDefault(type, type));
             } else if (element.equals("data")) {
                 row.variableCount++;
@@ -108,6 +123,8 @@ public final class MessageTable {
         private int blockLengthMin;
         private int variableCount;
         private int timingsOffset = -1;
+        private int sessionIdOffset = -1;
+        private int sequenceOffset = -1;
 
         Row(String name, Kind kind) {
             this.name = name;

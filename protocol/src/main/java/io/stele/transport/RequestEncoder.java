@@ -3,6 +3,7 @@ package io.stele.transport;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestEncoder;
@@ -15,6 +16,7 @@ import io.stele.transport.codec.CompareTarget;
 import io.stele.transport.codec.DefragmentRequestEncoder;
 import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.DiagnosticsRequestEncoder;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.codec.DowngradeRequestEncoder;
 import io.stele.transport.codec.HashKvRequestEncoder;
 import io.stele.transport.codec.IndexCreateRequestEncoder;
@@ -160,18 +162,16 @@ public abstract class RequestEncoder<R> {
         return end(encoder.limit());
     }
 
-    /** {@code action} has etcd's values: 0 GET, 1 ACTIVATE, 2 DEACTIVATE. */
-    public final R alarm(int action, long memberId, int alarm) {
+    public final R alarm(AlarmAction action, long memberId, int alarm) {
         var encoder = new AlarmRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).sessionId(0).sequence(0).memberId(memberId);
-        encoder.action((short) action).alarm((short) alarm).cause((short) 0);
+        encoder.action(action).alarm((short) alarm).cause((short) 0);
         return end(encoder.limit());
     }
 
-    /** {@code action} has etcd's values: 0 VALIDATE, 1 ENABLE, 2 CANCEL. */
-    public final R downgrade(int action, String targetVersion) {
+    public final R downgrade(DowngradeAction action, String targetVersion) {
         var encoder = new DowngradeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).sessionId(0).sequence(0).action((short) action);
+        encoder.correlationId(0).sessionId(0).sequence(0).action(action);
         encoder.targetVersion(targetVersion);
         return end(encoder.limit());
     }

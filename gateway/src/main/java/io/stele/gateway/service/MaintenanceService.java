@@ -26,6 +26,8 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.StatusReader;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.AlarmAction;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.frontend.FrontEndContext;
 import java.util.List;
 import java.util.function.Supplier;
@@ -65,7 +67,11 @@ public final class MaintenanceService {
         }
         NodeCalls node = calls.get();
         node.ask(
-                node.writer().alarm(request.getActionValue(), request.getMemberID(), request.getAlarmValue()),
+                node.writer()
+                        .alarm(
+                                AlarmAction.get((short) request.getActionValue()),
+                                request.getMemberID(),
+                                request.getAlarmValue()),
                 sink,
                 MaintenanceReader::alarms);
     }
@@ -107,7 +113,7 @@ public final class MaintenanceService {
         }
         NodeCalls node = calls.get();
         node.ask(
-                node.writer().downgrade(request.getActionValue(), request.getVersion()),
+                node.writer().downgrade(DowngradeAction.get((short) request.getActionValue()), request.getVersion()),
                 sink,
                 MaintenanceReader::downgrade);
     }

@@ -3,10 +3,9 @@ package io.stele.machine.auth;
 import io.stele.machine.record.Bytes;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.PermissionType;
-import org.agrona.DirectBuffer;
+import io.stele.transport.view.AuthChangeView;
+import io.stele.transport.view.BytesView;
 
 /** Validates a change of users and roles without reading the state. */
 public final class AuthCheck {
@@ -14,7 +13,7 @@ public final class AuthCheck {
     private static final int PASSWORD_HASH_LENGTH_MAX = 256;
 
     private final int nameLengthMax;
-    private final AuthChangeRequestDecoder request = new AuthChangeRequestDecoder();
+    private final AuthChangeView request = new AuthChangeView();
 
     public AuthCheck(int nameLengthMax) {
         this.nameLengthMax = nameLengthMax;
@@ -22,46 +21,36 @@ public final class AuthCheck {
 
     /** Validates an AuthChangeRequest; returns the error, or null. */
     public ApiError check(MessageSequence sequence) {
-        DirectBuffer buffer = sequence.buffer();
-        request.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        AuthChange change = request.change();
+        request.wrap(sequence);
         PermissionType permission = request.permission();
-        int nameLength = request.nameLength();
-        request.skipName();
-        int roleLength = request.roleLength();
-        request.skipRole();
-        int hashLength = request.passwordHashLength();
-        request.skipPasswordHash();
-        int keyAt = request.limit() + AuthChangeRequestDecoder.keyHeaderLength();
-        int keyLength = request.keyLength();
-        request.skipKey();
-        int endAt = request.limit() + AuthChangeRequestDecoder.rangeEndHeaderLength();
-        int endLength = request.rangeEndLength();
-        boolean tooLong = nameLength > nameLengthMax || roleLength > nameLengthMax;
-        if (tooLong || Math.max(keyLength, endLength) > nameLengthMax || hashLength > PASSWORD_HASH_LENGTH_MAX) {
+        int longestName = Math.max(request.name().length(), request.role().length());
+        int longestKey = Math.max(request.key().length(), request.rangeEnd().length());
+        if (Math.max(longestName, longestKey) > nameLengthMax
+                || request.passwordHash().length() > PASSWORD_HASH_LENGTH_MAX) {
             return ApiError.REQUEST_TOO_LARGE;
         }
-        return switch (change) {
+        return switch (request.change()) {
             case NULL_VAL, SBE_UNKNOWN -> ApiError.UNIMPLEMENTED;
-            case USER_ADD -> nameLength == 0 ? ApiError.USER_NAME_EMPTY : null;
-            case ROLE_ADD -> nameLength == 0 ? ApiError.ROLE_NAME_EMPTY : null;
+            case USER_ADD -> request.name().isEmpty() ? ApiError.USER_NAME_EMPTY : null;
+            case ROLE_ADD -> request.name().isEmpty() ? ApiError.ROLE_NAME_EMPTY : null;
             case ROLE_GRANT -> {
                 if (permission == PermissionType.NULL_VAL || permission == PermissionType.SBE_UNKNOWN) {
                     yield ApiError.PERMISSION_NOT_GIVEN;
                 }
-                yield isRange(buffer, keyAt, keyLength, endAt, endLength) ? null : ApiError.INVALID_AUTH_MANAGEMENT;
+                yield isRange(request.key(), request.rangeEnd()) ? null : ApiError.INVALID_AUTH_MANAGEMENT;
             }
             case ENABLE, DISABLE, USER_DELETE, USER_PASSWORD, USER_GRANT, USER_REVOKE, ROLE_DELETE, ROLE_REVOKE -> null;
         };
     }
 
     /** Whether this is a single key or a non-empty range. An end of one zero byte means unbounded. */
-    private static boolean isRange(DirectBuffer buffer, int keyAt, int keyLength, int endAt, int endLength) {
-        if (keyLength == 0) {
+    private static boolean isRange(BytesView key, BytesView end) {
+        if (key.isEmpty()) {
             return false;
         }
-        return endLength == 0
-                || (endLength == 1 && buffer.getByte(endAt) == 0)
-                || Bytes.compare(buffer, keyAt, keyLength, buffer, endAt, endLength) < 0;
+        return end.isEmpty()
+                || (end.length() == 1 && end.buffer().getByte(end.offset()) == 0)
+                || Bytes.compare(key.buffer(), key.offset(), key.length(), end.buffer(), end.offset(), end.length())
+                        < 0;
     }
 }

@@ -1,6 +1,5 @@
 package io.stele.machine.auth;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.auth.GrantCache.Grants;
@@ -11,14 +10,13 @@ import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.Access;
 import io.stele.transport.codec.AccessCheckRequestDecoder;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestDecoder;
-import io.stele.transport.codec.LeaseFlagsDecoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
-import io.stele.transport.codec.RangeFlagsDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -36,6 +34,12 @@ public final class Authorizer {
     private final KeyAccess keys;
     private final MessageSequence request = new MessageSequence();
     private final AuthReadRequestDecoder authRead = new AuthReadRequestDecoder();
+    private final RangeRequestDecoder range = new RangeRequestDecoder();
+    private final AccessCheckRequestDecoder accessCheck = new AccessCheckRequestDecoder();
+    private final AlarmRequestDecoder alarm = new AlarmRequestDecoder();
+    private final LeaseRevokeRequestDecoder revoke = new LeaseRevokeRequestDecoder();
+    private final LeaseKeepAliveRequestDecoder keepAlive = new LeaseKeepAliveRequestDecoder();
+    private final LeaseTimeToLiveRequestDecoder timeToLive = new LeaseTimeToLiveRequestDecoder();
 
     /** {@code leases} must be the authorizer's own instance: a check moves its cursor. */
     public Authorizer(AuthTable table, LeaseTable leases) {
@@ -114,12 +118,11 @@ public final class Authorizer {
     private boolean isPublic(Permission permission) {
         return permission == Permission.PUBLIC
                 || (permission == Permission.AUTH_READ
-                        && byteField(AuthReadRequestDecoder.questionEncodingOffset()) == AuthQuestion.STATUS.value());
+                        && request.decode(authRead).question() == AuthQuestion.STATUS);
     }
 
     private boolean isCount(RequestType type) {
-        return type == RequestType.RANGE
-                && RangeFlagsDecoder.countOnly(byteField(RangeRequestDecoder.flagsEncodingOffset()));
+        return type == RequestType.RANGE && request.decode(range).flags().countOnly();
     }
 
     private ApiError checkUser(Principal principal, Permission permission) {
@@ -131,7 +134,7 @@ public final class Authorizer {
         boolean namesKeys = permission == Permission.KEYS
                 || permission == Permission.WATCH
                 || (permission == Permission.ACCESS_CHECK
-                        && byteField(AccessCheckRequestDecoder.accessEncodingOffset()) != Access.ROOT.value());
+                        && request.decode(accessCheck).access() != Access.ROOT);
         if (principal.authRevision() < grants.validSince() || (isOldJwt && namesKeys)) {
             return ApiError.AUTH_OLD_REVISION;
         }
@@ -154,15 +157,13 @@ public final class Authorizer {
             case PUBLIC, USER, USER_OR_PROBE -> true;
             case ROOT, INTERNAL -> false;
             case KEYS -> keys.allowsOperations(grants, request);
-            case WATCH -> KeyAccess.coversRange(grants.readable(), request);
+            case WATCH -> keys.coversRange(grants.readable(), request);
             case LEASE_REVOKE ->
-                keys.coversLease(grants.writable(), longField(LeaseRevokeRequestDecoder.leaseIdEncodingOffset()));
+                keys.coversLease(grants.writable(), request.decode(revoke).leaseId());
             case LEASE_KEEP_ALIVE ->
-                keys.coversLease(grants.writable(), longField(LeaseKeepAliveRequestDecoder.leaseIdEncodingOffset()));
+                keys.coversLease(grants.writable(), request.decode(keepAlive).leaseId());
             case LEASE_TIME_TO_LIVE ->
-                !LeaseFlagsDecoder.keys(byteField(LeaseTimeToLiveRequestDecoder.flagsEncodingOffset()))
-                        || keys.coversLease(
-                                grants.readable(), longField(LeaseTimeToLiveRequestDecoder.leaseIdEncodingOffset()));
+                !request.decode(timeToLive).flags().keys() || keys.coversLease(grants.readable(), timeToLive.leaseId());
             case ALARM -> isAlarmList();
             case AUTH_READ -> readsOwnRecord(principal.user().getBytes(UTF_8));
             case ACCESS_CHECK -> hasAccess(grants);
@@ -170,11 +171,11 @@ public final class Authorizer {
     }
 
     private boolean isAlarmList() {
-        return byteField(AlarmRequestDecoder.actionEncodingOffset()) == 0;
+        return request.decode(alarm).action() == AlarmAction.LIST;
     }
 
     private boolean readsOwnRecord(byte[] user) {
-        authRead.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(authRead);
         byte[] name = new byte[authRead.nameLength()];
         authRead.getName(name, 0, name.length);
         return switch (authRead.question()) {
@@ -185,22 +186,14 @@ public final class Authorizer {
     }
 
     private boolean hasAccess(Grants grants) {
-        return switch (Access.get(byteField(AccessCheckRequestDecoder.accessEncodingOffset()))) {
+        return switch (request.decode(accessCheck).access()) {
             case USER -> true;
-            case READ -> KeyAccess.coversRange(grants.readable(), request);
-            case WRITE -> KeyAccess.coversRange(grants.writable(), request);
+            case READ -> keys.coversRange(grants.readable(), request);
+            case WRITE -> keys.coversRange(grants.writable(), request);
             case READWRITE ->
-                KeyAccess.coversRange(grants.readable(), request) && KeyAccess.coversRange(grants.writable(), request);
+                keys.coversRange(grants.readable(), request) && keys.coversRange(grants.writable(), request);
             case ROOT, NULL_VAL, SBE_UNKNOWN -> false;
         };
-    }
-
-    private byte byteField(int fieldOffset) {
-        return request.buffer().getByte(request.bodyOffset() + fieldOffset);
-    }
-
-    private long longField(int fieldOffset) {
-        return request.buffer().getLong(request.bodyOffset() + fieldOffset, LITTLE_ENDIAN);
     }
 
     private static ApiError allowIf(boolean isAllowed) {

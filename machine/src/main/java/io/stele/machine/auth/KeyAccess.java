@@ -1,7 +1,5 @@
 package io.stele.machine.auth;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.auth.GrantCache.Grants;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.storage.page.Slice;
@@ -12,6 +10,9 @@ import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.transport.view.BytesView;
+import io.stele.transport.view.KeyRangeView;
+import io.stele.transport.view.PutView;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -20,7 +21,8 @@ final class KeyAccess {
     private static final DirectBuffer FIRST_KEY = new UnsafeBuffer(new byte[1]);
 
     private final LeaseTable leases;
-    private final PutRequestDecoder put = new PutRequestDecoder();
+    private final PutView put = new PutView();
+    private final KeyRangeView range = new KeyRangeView();
     private final DeleteRangeRequestDecoder delete = new DeleteRangeRequestDecoder();
     private final Slice attached = new Slice();
 
@@ -46,16 +48,13 @@ final class KeyAccess {
         return true;
     }
 
-    /** For a message whose variable parts begin with key and range end. An empty key is the first key. */
-    static boolean coversRange(KeyIntervals allowed, MessageSequence message) {
-        DirectBuffer buffer = message.buffer();
-        int keyAt = message.bodyOffset() + message.blockLength() + Integer.BYTES;
-        int keyLength = buffer.getInt(keyAt - Integer.BYTES, LITTLE_ENDIAN);
-        int endAt = keyAt + keyLength + Integer.BYTES;
-        int endLength = buffer.getInt(endAt - Integer.BYTES, LITTLE_ENDIAN);
-        return keyLength == 0
-                ? allowed.contains(FIRST_KEY, 0, FIRST_KEY.capacity(), buffer, endAt, endLength)
-                : allowed.contains(buffer, keyAt, keyLength, buffer, endAt, endLength);
+    /** For a message that names a key range. An empty key is the first key. */
+    boolean coversRange(KeyIntervals allowed, MessageSequence message) {
+        BytesView key = range.wrap(message).key();
+        BytesView end = range.rangeEnd();
+        return key.isEmpty()
+                ? allowed.contains(FIRST_KEY, 0, FIRST_KEY.capacity(), end.buffer(), end.offset(), end.length())
+                : allowed.contains(key.buffer(), key.offset(), key.length(), end.buffer(), end.offset(), end.length());
     }
 
     /** Takes one seek for each interval that holds attached keys, however many keys there are. */
@@ -72,16 +71,18 @@ final class KeyAccess {
     }
 
     private boolean allowsPut(Grants grants, MessageSequence request) {
-        DirectBuffer buffer = request.buffer();
-        put.wrap(buffer, request.bodyOffset(), request.blockLength(), request.version());
-        int keyAt = put.limit() + PutRequestDecoder.keyHeaderLength();
-        return grants.writable().find(buffer, keyAt, put.keyLength()) != null
-                && (!put.flags().previous() || grants.readable().find(buffer, keyAt, put.keyLength()) != null)
+        put.wrap(request);
+        return coversKey(grants.writable(), put.key())
+                && (!put.flags().previous() || coversKey(grants.readable(), put.key()))
                 && (put.lease() == 0 || coversLease(grants.writable(), put.lease()));
     }
 
+    private static boolean coversKey(KeyIntervals allowed, BytesView key) {
+        return allowed.find(key.buffer(), key.offset(), key.length()) != null;
+    }
+
     private boolean allowsDelete(Grants grants, MessageSequence request) {
-        delete.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(delete);
         return coversRange(grants.writable(), request)
                 && (!delete.flags().previous() || coversRange(grants.readable(), request));
     }

@@ -67,7 +67,7 @@ public final class TokenTable implements TokensView {
 
     /** Applies a TokenRequest. The reply's token is only the public part: the entry's log index. */
     public void apply(MessageSequence message, long logIndex, long revision, ReplyEncoder reply) {
-        request.wrap(message.buffer(), message.bodyOffset(), message.blockLength(), message.version());
+        message.decode(request);
         ApiError error = switch (request.action()) {
             case ISSUE -> issue(logIndex);
             case RENEW -> renew(request.logIndex(), logIndex);

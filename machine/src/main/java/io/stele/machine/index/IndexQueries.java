@@ -34,9 +34,9 @@ public final class IndexQueries {
 
     /** Opens the query that the sequence is on, which the caller must close; or writes an error and returns null. */
     public SlicedRead open(MessageSequence request, ReplyEncoder reply) {
-        decoder.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(decoder);
         long newest = space.revision();
-        Selection selection = Selection.of(catalog, request.buffer(), decoder.limit());
+        Selection selection = Selection.of(catalog, request);
         if (selection.error() != null) {
             reply.error(selection.error(), selection.detail(), decoder.correlationId(), newest);
             return null;
@@ -72,8 +72,8 @@ public final class IndexQueries {
 
     /** In a probe, instead of {@link #open}: what the query's first slice reads. */
     public void fetchFirst(MessageSequence request, int bytes) {
-        decoder.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
-        Selection selection = Selection.of(catalog, request.buffer(), decoder.limit());
+        request.decode(decoder);
+        Selection selection = Selection.of(catalog, request);
         if (selection.error() == null) {
             SelectScan scan = new SelectScan(this, decoder, selection, space.revision());
             if (scan.revision <= space.revision() && scan.revision >= space.compactRevision()) {

@@ -1,7 +1,5 @@
 package io.stele.machine.index;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.storage.page.Slice;
@@ -9,6 +7,7 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import io.stele.transport.view.DeleteRangeView;
 import org.agrona.DirectBuffer;
 
 /**
@@ -28,6 +27,9 @@ final class IndexRemovalCost {
     private final LeaseTable leases;
     private final Slice attached = new Slice();
     private final MessageSequence parts = new MessageSequence();
+    private final DeleteRangeView delete = new DeleteRangeView();
+    private final LeaseRevokeRequestDecoder revoke = new LeaseRevokeRequestDecoder();
+    private final LeaseExpireRequestDecoder expire = new LeaseExpireRequestDecoder();
     private final KeyRange range = new KeyRange();
 
     IndexRemovalCost(IndexCatalog catalog, IndexTree tree, LeaseTable leases) {
@@ -60,9 +62,9 @@ final class IndexRemovalCost {
             boolean mayDelete = switch (parts.templateId()) {
                 case DeleteRangeRequestDecoder.TEMPLATE_ID -> overlaps(index);
                 case LeaseRevokeRequestDecoder.TEMPLATE_ID ->
-                    hasLeasedKey(index, LeaseRevokeRequestDecoder.leaseIdEncodingOffset());
+                    hasLeasedKey(index, parts.decode(revoke).leaseId());
                 case LeaseExpireRequestDecoder.TEMPLATE_ID ->
-                    hasLeasedKey(index, LeaseExpireRequestDecoder.leaseIdEncodingOffset());
+                    hasLeasedKey(index, parts.decode(expire).leaseId());
                 default -> false;
             };
             if (mayDelete) {
@@ -72,13 +74,13 @@ final class IndexRemovalCost {
         return false;
     }
 
-    private boolean hasLeasedKey(Index index, int leaseIdOffset) {
-        long leaseId = parts.buffer().getLong(parts.bodyOffset() + leaseIdOffset, LITTLE_ENDIAN);
+    private boolean hasLeasedKey(Index index, long leaseId) {
         return leases.ceilingKey(leaseId, index.prefix, attached) && index.contains(attached);
     }
 
     private boolean overlaps(Index index) {
-        range.wrapParts(parts.buffer(), parts.bodyOffset() + parts.blockLength());
+        delete.wrap(parts);
+        range.wrap(delete.key(), delete.rangeEnd());
         return index.contains(range.buffer(), range.keyOffset(), range.keyLength())
                 || range.contains(index.prefix, 0, index.prefixLength());
     }

@@ -8,7 +8,8 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.Slice;
-import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.view.SelectorView;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
@@ -60,9 +61,9 @@ public final class Indexes implements IndexesView {
 
     @Override
     public boolean covers(DirectBuffer request, int offset) {
-        int blockLength = new MessageHeaderDecoder().wrap(request, offset).blockLength();
-        int partsOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH + blockLength;
-        return catalog.covering(new KeyRange().wrapParts(request, partsOffset)) != null;
+        SelectorView select =
+                new SelectorView().wrap(new MessageSequence().first(request, offset, request.capacity() - offset));
+        return catalog.covering(new KeyRange().wrap(select.key(), select.rangeEnd())) != null;
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.stele.machine.index;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.label.InvalidSelectorException;
 import io.stele.machine.label.Quoted;
 import io.stele.machine.label.Selector;
 import io.stele.transport.ApiError;
-import org.agrona.DirectBuffer;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.view.BytesView;
+import io.stele.transport.view.SelectorView;
 
 /**
  * A selector and the index that gives its labels a meaning, as a query or a watch requests them; or why the request is
@@ -17,13 +17,14 @@ import org.agrona.DirectBuffer;
  * @param detail the cause of the error
  */
 public record Selection(Index index, Selector selector, ApiError error, String detail) {
-    /** For a message whose variable parts, beginning at {@code offset}, are key, range end and selector. */
-    public static Selection of(IndexCatalog catalog, DirectBuffer request, int offset) {
-        KeyRange range = new KeyRange().wrapParts(request, offset);
-        int lengthAt = range.endOffset() + range.endLength();
+    /** For a {@code SelectRequest} or a {@code SelectWatchRequest}. */
+    public static Selection of(IndexCatalog catalog, MessageSequence request) {
+        SelectorView view = new SelectorView().wrap(request);
+        KeyRange range = new KeyRange().wrap(view.key(), view.rangeEnd());
+        BytesView text = view.selector();
         Selector selector;
         try {
-            selector = Selector.parse(request, lengthAt + Integer.BYTES, request.getInt(lengthAt, LITTLE_ENDIAN));
+            selector = Selector.parse(text.buffer(), text.offset(), text.length());
         } catch (InvalidSelectorException e) {
             return new Selection(null, null, ApiError.SELECTOR_INVALID, e.getMessage());
         }

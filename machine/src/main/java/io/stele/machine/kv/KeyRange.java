@@ -1,8 +1,7 @@
 package io.stele.machine.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.record.Bytes;
+import io.stele.transport.view.BytesView;
 import org.agrona.DirectBuffer;
 
 /**
@@ -26,12 +25,9 @@ public final class KeyRange {
         return this;
     }
 
-    /** For a message whose variable parts, beginning at {@code offset}, are key and range end. */
-    public KeyRange wrapParts(DirectBuffer message, int offset) {
-        int length = message.getInt(offset, LITTLE_ENDIAN);
-        int endAt = offset + Integer.BYTES + length;
-        return wrap(
-                message, offset + Integer.BYTES, length, endAt + Integer.BYTES, message.getInt(endAt, LITTLE_ENDIAN));
+    /** For two fields of one message. */
+    public KeyRange wrap(BytesView key, BytesView rangeEnd) {
+        return wrap(key.buffer(), key.offset(), key.length(), rangeEnd.offset(), rangeEnd.length());
     }
 
     public boolean isSingleKey() {

@@ -3,13 +3,14 @@ package io.stele.machine.kv;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.view.CompareView;
 import org.agrona.DirectBuffer;
 
 /** Estimates, before execution, how many keys a transaction's comparisons and ranges may read. */
 public final class LookupCount {
     private final KeySpace space;
     private final MessageSequence parts = new MessageSequence();
-    private final CompareDecoder compare = new CompareDecoder();
+    private final CompareView compare = new CompareView();
     private final KeyRange range = new KeyRange();
     private final RangeQuery query = new RangeQuery();
 
@@ -22,7 +23,7 @@ public final class LookupCount {
         long count = 0;
         while (parts.next()) {
             switch (parts.templateId()) {
-                case CompareDecoder.TEMPLATE_ID -> count += compared(request);
+                case CompareDecoder.TEMPLATE_ID -> count += compared();
                 case RangeRequestDecoder.TEMPLATE_ID -> count += listed(request);
                 default -> {} // reads one key, or contains other operations
             }
@@ -30,14 +31,9 @@ public final class LookupCount {
         return count;
     }
 
-    private long compared(DirectBuffer request) {
-        compare.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-        int keyLength = compare.keyLength();
-        int keyOffset = compare.limit() + CompareDecoder.keyHeaderLength();
-        compare.skipKey();
-        int endOffset = compare.limit() + CompareDecoder.rangeEndHeaderLength();
-        range.wrap(request, keyOffset, keyLength, endOffset, compare.rangeEndLength());
-        return space.count(range);
+    private long compared() {
+        compare.wrap(parts);
+        return space.count(range.wrap(compare.key(), compare.rangeEnd()));
     }
 
     private long listed(DirectBuffer request) {

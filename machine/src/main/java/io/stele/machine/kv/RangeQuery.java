@@ -44,10 +44,9 @@ public final class RangeQuery {
         keysOnly = flags.keysOnly();
         countOnly = flags.countOnly();
         int keyLength = decoder.keyLength();
-        buffer.putBytes(0, request, decoder.limit() + RangeRequestDecoder.keyHeaderLength(), keyLength);
-        decoder.skipKey();
+        decoder.getKey(buffer, 0, keyLength);
         int endLength = decoder.rangeEndLength();
-        buffer.putBytes(keyLength, request, decoder.limit() + RangeRequestDecoder.rangeEndHeaderLength(), endLength);
+        decoder.getRangeEnd(buffer, keyLength, endLength);
         range.wrap(buffer, 0, keyLength, keyLength, endLength);
         return this;
     }

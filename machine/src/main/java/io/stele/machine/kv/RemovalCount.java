@@ -1,15 +1,13 @@
 package io.stele.machine.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.IndexPurgeRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import io.stele.transport.view.DeleteRangeView;
 import org.agrona.DirectBuffer;
 
 /** Determines, before a request is proposed, whether it adds data or how many keys it removes. */
@@ -17,7 +15,8 @@ public final class RemovalCount {
     private final KeySpace space;
     private final LeaseTable leases;
     private final MessageSequence parts = new MessageSequence();
-    private final DeleteRangeRequestDecoder delete = new DeleteRangeRequestDecoder();
+    private final DeleteRangeView delete = new DeleteRangeView();
+    private final IndexPurgeRequestDecoder purge = new IndexPurgeRequestDecoder();
     private final LeaseRevokeRequestDecoder revoke = new LeaseRevokeRequestDecoder();
     private final LeaseExpireRequestDecoder expire = new LeaseExpireRequestDecoder();
     private final AuthChangeRequestDecoder auth = new AuthChangeRequestDecoder();
@@ -34,7 +33,7 @@ public final class RemovalCount {
         long count = 0;
         while (parts.next()) {
             RequestType type = RequestType.of(parts.templateId()); // null for a comparison
-            long removed = type == null ? 0 : removedBy(type.effect(), request);
+            long removed = type == null ? 0 : removedBy(type.effect());
             if (removed < 0) {
                 return -1;
             }
@@ -43,42 +42,29 @@ public final class RemovalCount {
         return count;
     }
 
-    private long removedBy(Effect effect, DirectBuffer request) {
+    private long removedBy(Effect effect) {
         return switch (effect) {
             case ADDS -> -1;
-            case CHANGES_AUTH -> writesUsers(request) ? -1 : 0;
-            case DELETES_RANGE -> deleted(request);
-            case REVOKES_LEASE -> {
-                revoke.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-                yield leases.keyCount(revoke.leaseId());
-            }
-            case EXPIRES_LEASE -> {
-                expire.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-                yield leases.keyCount(expire.leaseId());
-            }
-            case PURGES_INDEX ->
-                request.getInt(parts.bodyOffset() + IndexPurgeRequestDecoder.entryLimitEncodingOffset(), LITTLE_ENDIAN);
+            case CHANGES_AUTH -> writesUsers() ? -1 : 0;
+            case DELETES_RANGE -> deleted();
+            case REVOKES_LEASE -> leases.keyCount(parts.decode(revoke).leaseId());
+            case EXPIRES_LEASE -> leases.keyCount(parts.decode(expire).leaseId());
+            case PURGES_INDEX -> parts.decode(purge).entryLimit();
             case SMALL_RECORD, DROPS_INDEX -> 1;
             case NONE, BY_OPERATIONS, COMPACTS, BOOKKEEPING -> 0;
         };
     }
 
     /** Even a revocation rewrites records of up to a megabyte, and deleting a role may rewrite every user. */
-    private boolean writesUsers(DirectBuffer request) {
-        auth.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-        return switch (auth.change()) {
+    private boolean writesUsers() {
+        return switch (parts.decode(auth).change()) {
             case ENABLE, DISABLE, USER_DELETE -> false;
             default -> true;
         };
     }
 
-    private long deleted(DirectBuffer request) {
-        delete.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-        int keyLength = delete.keyLength();
-        int keyOffset = delete.limit() + DeleteRangeRequestDecoder.keyHeaderLength();
-        delete.skipKey();
-        int endOffset = delete.limit() + DeleteRangeRequestDecoder.rangeEndHeaderLength();
-        range.wrap(request, keyOffset, keyLength, endOffset, delete.rangeEndLength());
-        return space.count(range);
+    private long deleted() {
+        delete.wrap(parts);
+        return space.count(range.wrap(delete.key(), delete.rangeEnd()));
     }
 }

@@ -1,12 +1,12 @@
 package io.stele.machine.request;
 
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.codec.DowngradeRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.codec.SelectFlagsDecoder;
 import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
@@ -16,6 +16,10 @@ public final class Router {
     private final MessageSequence sequence = new MessageSequence();
     private final RangeRequestDecoder range = new RangeRequestDecoder();
     private final TxnRequestDecoder txn = new TxnRequestDecoder();
+    private final SelectRequestDecoder select = new SelectRequestDecoder();
+    private final MemberListRequestDecoder memberList = new MemberListRequestDecoder();
+    private final AlarmRequestDecoder alarm = new AlarmRequestDecoder();
+    private final DowngradeRequestDecoder downgrade = new DowngradeRequestDecoder();
 
     public Route route(RequestType type, DirectBuffer request, int offset, int length) {
         return switch (type.routeRule()) {
@@ -24,64 +28,56 @@ public final class Router {
             case LEADER_READ_INDEX -> Route.LEADER_READ_INDEX;
             case PROPOSE -> Route.PROPOSE;
             case RECONFIGURE -> Route.RECONFIGURE;
-            case BY_RANGE_FLAGS -> {
-                begin(request, offset, length);
-                yield rangeRoute();
-            }
-            case BY_SELECT_FLAGS -> {
-                int flagsAt = offset + MessageHeaderDecoder.ENCODED_LENGTH + SelectRequestDecoder.flagsEncodingOffset();
-                yield SelectFlagsDecoder.serializable(request.getByte(flagsAt)) ? Route.LOCAL : Route.READ_INDEX;
-            }
-            case BY_TXN_OPERATIONS -> {
-                begin(request, offset, length);
-                yield txnRoute();
-            }
+            case BY_RANGE_FLAGS ->
+                read(sequence.first(request, offset, length)
+                        .decode(range)
+                        .flags()
+                        .serializable());
+            case BY_SELECT_FLAGS ->
+                read(sequence.first(request, offset, length)
+                        .decode(select)
+                        .flags()
+                        .serializable());
+            case BY_TXN_OPERATIONS -> txnRoute(sequence.first(request, offset, length));
             case BY_MEMBER_LIST_FLAG ->
-                isZero(request, offset, MemberListRequestDecoder.linearizableEncodingOffset())
-                        ? Route.LOCAL
-                        : Route.READ_INDEX;
-            case BY_ALARM_ACTION -> actionRoute(request, offset, AlarmRequestDecoder.actionEncodingOffset());
-            case BY_DOWNGRADE_ACTION -> actionRoute(request, offset, DowngradeRequestDecoder.actionEncodingOffset());
+                read(sequence.first(request, offset, length).decode(memberList).linearizable() == 0);
+            case BY_ALARM_ACTION ->
+                readOrWrite(
+                        sequence.first(request, offset, length).decode(alarm).action() == AlarmAction.LIST);
+            case BY_DOWNGRADE_ACTION ->
+                readOrWrite(sequence.first(request, offset, length)
+                                .decode(downgrade)
+                                .action()
+                        == DowngradeAction.VALIDATE);
         };
     }
 
-    private void begin(DirectBuffer request, int offset, int length) {
-        sequence.wrap(request, offset, length);
-        sequence.next();
+    private static Route read(boolean isSerializable) {
+        return isSerializable ? Route.LOCAL : Route.READ_INDEX;
     }
 
-    private Route rangeRoute() {
-        range.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        return range.flags().serializable() ? Route.LOCAL : Route.READ_INDEX;
+    private static Route readOrWrite(boolean isRead) {
+        return isRead ? Route.READ_INDEX : Route.PROPOSE;
     }
 
     /** As in etcd, a transaction without operations is served locally. */
-    private Route txnRoute() {
-        txn.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+    private Route txnRoute(MessageSequence parts) {
+        parts.decode(txn);
         long compares = txn.compareCount();
         long operations = txn.successCount() + txn.failureCount();
         for (long i = 0; i < compares; i++) {
-            sequence.next();
+            parts.next();
         }
         Route route = Route.LOCAL;
         for (long i = 0; i < operations; i++) {
-            sequence.next();
-            if (sequence.templateId() != RangeRequestDecoder.TEMPLATE_ID) {
+            parts.next();
+            if (parts.templateId() != RangeRequestDecoder.TEMPLATE_ID) {
                 return Route.PROPOSE;
             }
-            if (rangeRoute() == Route.READ_INDEX) {
+            if (!parts.decode(range).flags().serializable()) {
                 route = Route.READ_INDEX;
             }
         }
         return route;
-    }
-
-    /** Action 0 only reads. */
-    private static Route actionRoute(DirectBuffer request, int offset, int actionOffset) {
-        return isZero(request, offset, actionOffset) ? Route.READ_INDEX : Route.PROPOSE;
-    }
-
-    private static boolean isZero(DirectBuffer request, int offset, int fieldOffset) {
-        return request.getByte(offset + MessageHeaderDecoder.ENCODED_LENGTH + fieldOffset) == 0;
     }
 }

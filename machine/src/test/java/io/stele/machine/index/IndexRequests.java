@@ -4,6 +4,7 @@ import io.stele.machine.AuthRequests;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.request.RequestType;
+import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.IndexBuildRequestEncoder;
@@ -91,8 +92,8 @@ public final class IndexRequests {
 
     /** The selection of a {@link #watch} request in a state. */
     public static Selection selection(StateMachine machine, String key, String end, String selector) {
-        int partsOffset = MessageHeaderEncoder.ENCODED_LENGTH + SelectWatchRequestEncoder.BLOCK_LENGTH;
-        return Selection.of(machine.indexes().catalog(), watch(key, end, selector), partsOffset);
+        DirectBuffer request = watch(key, end, selector);
+        return Selection.of(machine.indexes().catalog(), new MessageSequence().first(request, 0, request.capacity()));
     }
 
     /** Applies a request as the next entry, and returns the text of its error or null. */

@@ -1,7 +1,5 @@
 package io.stele.server.auth;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.request.RequestType;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthChange;
@@ -11,11 +9,13 @@ import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MoveLeaderRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.transport.view.BytesView;
+import io.stele.transport.view.RequestHead;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /** What the audit log says about a request: its type and its subject. Never a value, password, hash or token. */
@@ -25,7 +25,6 @@ public final class AuditDetails {
 
     private static final List<String> MEMBER_ACTIONS = List.of(
             "0", "add", "add_learner", "promote", "remove", "update", "publish", "add_auto_promoted", "replace");
-    private static final List<String> ALARM_ACTIONS = List.of("list", "activate", "disarm");
     private static final List<String> ALARMS = List.of("", "NOSPACE", "CORRUPT");
 
     private final Map<String, String> fields = new LinkedHashMap<>();
@@ -49,16 +48,11 @@ public final class AuditDetails {
 
     /** Names the keys of the first comparison or operation from {@code offset} on. The rest may be cut off. */
     public static Map<String, String> ofTxn(DirectBuffer request, int offset, int limit) {
-        MessageHeaderDecoder header = new MessageHeaderDecoder();
-        int at = offset;
-        while (limit - at >= MessageHeaderDecoder.ENCODED_LENGTH
-                && header.wrap(request, at).templateId() == TxnRequestDecoder.TEMPLATE_ID) {
-            at += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
-        }
-        AuditDetails details = new AuditDetails(request, at, limit - at);
+        AuditDetails details = new AuditDetails(request, offset, limit - offset);
         details.fields.put("request", lowerCase(RequestType.TXN));
-        if (limit - at >= MessageHeaderDecoder.ENCODED_LENGTH) {
-            details.parts("key", header.templateId() == PutRequestDecoder.TEMPLATE_ID ? null : "range_end");
+        RequestHead head = new RequestHead();
+        if (head.wrap(request, offset, limit)) {
+            details.parts("key", head.templateId() == PutRequestDecoder.TEMPLATE_ID ? null : "range_end");
         }
         return details.fields;
     }
@@ -88,7 +82,7 @@ public final class AuditDetails {
             }
             case ALARM -> {
                 AlarmRequestDecoder alarm = new AlarmRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
-                fields.put("action", named(ALARM_ACTIONS, alarm.action()));
+                action(alarm.action(), alarm.actionRaw());
                 fields.put("alarm", named(ALARMS, alarm.alarm()));
                 memberId(alarm.memberId());
             }
@@ -104,25 +98,26 @@ public final class AuditDetails {
         }
     }
 
+    /** An action that this version does not know is recorded by its number. */
+    private void action(Enum<?> action, int number) {
+        boolean isKnown = !Set.of("NULL_VAL", "SBE_UNKNOWN").contains(action.name());
+        fields.put("action", isKnown ? lowerCase(action) : Integer.toString(number));
+    }
+
     private void memberId(long id) {
         fields.put("member_id", id == 0 ? "" : Long.toHexString(id));
     }
 
     /** Records the leading variable parts under these names; null skips one. */
     private void parts(String... names) {
-        int at = offset
-                + MessageHeaderDecoder.ENCODED_LENGTH
-                + header.wrap(buffer, offset).blockLength();
-        for (String name : names) {
-            if (limit - at < Integer.BYTES) {
-                return;
+        RequestHead head = new RequestHead();
+        BytesView part = new BytesView();
+        head.wrap(buffer, offset, limit);
+        for (int i = 0; i < names.length && head.nextField(part); i++) {
+            if (names[i] != null) {
+                int length = Math.min(part.length(), PART_LENGTH_MAX);
+                fields.put(names[i], buffer.getStringWithoutLengthUtf8(part.offset(), length));
             }
-            int length = Math.min(buffer.getInt(at, LITTLE_ENDIAN), limit - at - Integer.BYTES);
-            at += Integer.BYTES;
-            if (name != null) {
-                fields.put(name, buffer.getStringWithoutLengthUtf8(at, Math.min(length, PART_LENGTH_MAX)));
-            }
-            at += length;
         }
     }
 

@@ -9,6 +9,7 @@ import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PermissionType;
@@ -23,8 +24,6 @@ import org.junit.jupiter.api.Test;
 final class AlarmTest {
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
     private static final String CORRUPT = "etcdserver: corrupt cluster";
-    private static final int RAISE = 1;
-    private static final int LIFT = 2;
     private static final long QUOTA = 512 * 1024;
 
     private final RequestCodec codec = new RequestCodec();
@@ -50,7 +49,7 @@ final class AlarmTest {
         cluster.until("freed", () -> leader.node.store().spaceUsed() < QUOTA / 2);
         assertEquals(NO_SPACE, leader.putNow("more", ""), "only an operator disarms the alarm");
         for (AlarmTable.Alarm alarm : leader.machine().alarms().alarms()) {
-            assertEquals("ok", ask(cluster.follower(), alarm(LIFT, alarm.alarm(), alarm.memberId())));
+            assertEquals("ok", ask(cluster.follower(), alarm(AlarmAction.DISARM, alarm.alarm(), alarm.memberId())));
         }
         assertEquals("ok", leader.putNow("more", ""));
         cluster.until("disarmed everywhere", () -> cluster.members.stream().noneMatch(m -> isRaised(m, 1)));
@@ -85,12 +84,12 @@ final class AlarmTest {
     void shouldKeepAlarmsOverARestart() {
         cluster = new SimCluster(1);
         Member member = cluster.leader();
-        assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.NO_SPACE, 7)));
+        assertEquals("ok", ask(member, alarm(AlarmAction.ACTIVATE, AlarmTable.NO_SPACE, 7)));
         long low = member.machine().digestLow();
         member.killAndStart();
         assertEquals(NO_SPACE, cluster.leader().putNow("a", "1"));
         assertEquals(low, member.machine().digestLow());
-        assertEquals("ok", ask(member, alarm(LIFT, AlarmTable.NO_SPACE, 7)));
+        assertEquals("ok", ask(member, alarm(AlarmAction.DISARM, AlarmTable.NO_SPACE, 7)));
         assertEquals("ok", member.putNow("a", "1"));
         assertNotEquals(low, member.machine().digestLow());
     }
@@ -100,7 +99,7 @@ final class AlarmTest {
         cluster = new SimCluster(1);
         Member member = cluster.leader();
         assertEquals("ok", member.putNow("a", "1"));
-        assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.CORRUPT, member.id())));
+        assertEquals("ok", ask(member, alarm(AlarmAction.ACTIVATE, AlarmTable.CORRUPT, member.id())));
         assertEquals(CORRUPT, member.putNow("a", "2"));
         assertEquals(CORRUPT, ask(member, deleteAll()));
         assertEquals(CORRUPT, ask(member, grant()));
@@ -108,7 +107,7 @@ final class AlarmTest {
         assertEquals("1", member.getNow("a", false));
         cluster.rounds(3000);
         assertTrue(isRaised(member, AlarmTable.CORRUPT), "only an operator disarms the alarm");
-        assertEquals("ok", ask(member, alarm(LIFT, AlarmTable.CORRUPT, member.id())));
+        assertEquals("ok", ask(member, alarm(AlarmAction.DISARM, AlarmTable.CORRUPT, member.id())));
         assertEquals("ok", member.putNow("a", "2"));
     }
 
@@ -157,7 +156,7 @@ final class AlarmTest {
         return reply.errors();
     }
 
-    private int alarm(int action, int alarm, long memberId) {
+    private int alarm(AlarmAction action, int alarm, long memberId) {
         return codec.alarm(action, memberId, alarm).withId(1);
     }
 

@@ -1,13 +1,13 @@
 package io.stele.simulator.model;
 
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.AlarmAction;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The raised alarms, and the requests that they refuse. */
 final class Alarms {
-    private static final int RAISE = 1;
     private static final int NO_SPACE = 1;
 
     private final Set<Long> noSpace = new TreeSet<>();
@@ -15,7 +15,7 @@ final class Alarms {
 
     void note(Op.Alarm alarm) {
         Set<Long> members = alarm.alarm() == NO_SPACE ? noSpace : corrupt;
-        if (alarm.action() == RAISE) {
+        if (alarm.action() == AlarmAction.ACTIVATE) {
             members.add(alarm.memberId());
         } else {
             members.remove(alarm.memberId());

@@ -1,5 +1,6 @@
 package io.stele.simulator.model;
 
+import io.stele.transport.codec.AlarmAction;
 import java.util.List;
 
 /** A request as the model sees it. Instances are never compared, so array components are safe. */
@@ -61,7 +62,7 @@ sealed interface Op {
     record Leases() implements Op {}
 
     /** Proposed by a member to raise or clear an alarm. */
-    record Alarm(int action, int alarm, long memberId) implements Op {}
+    record Alarm(AlarmAction action, int alarm, long memberId) implements Op {}
 
     /** Opens a session, whose ID the model cannot predict. */
     record OpenSession() implements Op {}

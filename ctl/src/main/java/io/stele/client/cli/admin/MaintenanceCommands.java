@@ -13,6 +13,7 @@ import io.stele.client.cli.text.CliException;
 import io.stele.client.cli.text.GoNumber;
 import io.stele.client.cli.text.Octets;
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.DowngradeAction;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotReader;
 import io.stele.transport.snapshot.SnapshotSummary;
@@ -43,9 +44,6 @@ public final class MaintenanceCommands {
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-    private static final int OPERATION_VALIDATE = 0;
-    private static final int OPERATION_ENABLE = 1;
-    private static final int OPERATION_CANCEL = 2;
     private static final long PROGRESS_BYTES = 64L * 1024 * 1024;
 
     private MaintenanceCommands() {}
@@ -203,25 +201,25 @@ public final class MaintenanceCommands {
     }
 
     public static int downgradeValidate(Invocation invocation) {
-        return downgrade(invocation, OPERATION_VALIDATE, "validate", target(invocation));
+        return downgrade(invocation, DowngradeAction.VALIDATE, "validate", target(invocation));
     }
 
     public static int downgradeEnable(Invocation invocation) {
-        return downgrade(invocation, OPERATION_ENABLE, "enable", target(invocation));
+        return downgrade(invocation, DowngradeAction.ENABLE, "enable", target(invocation));
     }
 
     public static int downgradeCancel(Invocation invocation) {
-        return downgrade(invocation, OPERATION_CANCEL, "cancel", "");
+        return downgrade(invocation, DowngradeAction.CANCEL, "cancel", "");
     }
 
-    private static int downgrade(Invocation invocation, int action, String verb, String target) {
+    private static int downgrade(Invocation invocation, DowngradeAction action, String verb, String target) {
         OutputFormat format = invocation.format();
         MaintenanceClient member = invocation.client().maintenance();
-        if (action != OPERATION_CANCEL && await(member.version()).memberFeatureLevel() == 1) {
+        if (action != DowngradeAction.CANCEL && await(member.version()).memberFeatureLevel() == 1) {
             // Release 0.1.0 would report success without being able to downgrade.
             throw new CliException(CliException.ERROR, ApiError.DOWNGRADE_UNSUPPORTED.text());
         }
-        DowngradeResult reply = await(member.downgrade(action, target));
+        DowngradeResult reply = await(member.downgrade(action.value(), target));
         format.downgraded(
                 reply, "Downgrade " + verb + " success, cluster version " + Octets.utf8(reply.clusterVersion()));
         return 0;

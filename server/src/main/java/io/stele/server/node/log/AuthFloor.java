@@ -18,8 +18,6 @@ import io.stele.transport.codec.TokenRequestDecoder;
  * them. Until it has applied that change, its state must not decide on a client's access.
  */
 public final class AuthFloor {
-    private static final int TOKEN_ACTION_OFFSET =
-            MessageHeaderDecoder.ENCODED_LENGTH + TokenRequestDecoder.actionEncodingOffset();
 
     private long logIndex;
     private long term;
@@ -40,7 +38,10 @@ public final class AuthFloor {
         RequestType type = RequestType.of(entry.buffer(), entry.offset());
         return type == RequestType.AUTH_CHANGE
                 || (type == RequestType.TOKEN
-                        && entry.buffer().getByte(entry.offset() + TOKEN_ACTION_OFFSET) == TokenAction.EXPIRE.value());
+                        && new TokenRequestDecoder()
+                                        .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder())
+                                        .action()
+                                == TokenAction.EXPIRE);
     }
 
     /** Also for entries that the member has lost: any of them may have been an auth change. */

@@ -7,6 +7,7 @@ import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.request.QuotaGuard;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.server.node.state.StateView;
+import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +33,6 @@ public final class AlarmKeeper {
 
     /** A request may be lost, so it is repeated after this time. */
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final short RAISE = 1;
-    private static final short LIFT = 2;
 
     private final RaftStatus raft;
     private final StateView state;
@@ -86,7 +84,7 @@ public final class AlarmKeeper {
                         + " disarm the alarm",
                 state.spaceUsed(),
                 quota.quotaBytes());
-        return submitAlarm(RAISE, AlarmTable.NO_SPACE, memberId, AlarmTable.CAUSE_QUOTA, nowNs);
+        return submitAlarm(AlarmAction.ACTIVATE, AlarmTable.NO_SPACE, memberId, AlarmTable.CAUSE_QUOTA, nowNs);
     }
 
     private boolean corrupt(long nowNs) {
@@ -98,21 +96,21 @@ public final class AlarmKeeper {
         if (state.isClusterCorrupt()) {
             long memberId = raft.memberId();
             return alarms.find(AlarmTable.CORRUPT, memberId) == null
-                    && submitAlarm(RAISE, AlarmTable.CORRUPT, memberId, AlarmTable.CAUSE_AUDIT, nowNs);
+                    && submitAlarm(AlarmAction.ACTIVATE, AlarmTable.CORRUPT, memberId, AlarmTable.CAUSE_AUDIT, nowNs);
         }
         if (!alarms.isRaised(AlarmTable.CORRUPT) || integrity.agreementCount() == agreementsBefore) {
             return false;
         }
         for (AlarmTable.Alarm alarm : alarms.alarms()) {
             if (alarm.alarm() == AlarmTable.CORRUPT && alarm.cause() == AlarmTable.CAUSE_AUDIT) {
-                return submitAlarm(LIFT, AlarmTable.CORRUPT, alarm.memberId(), alarm.cause(), nowNs);
+                return submitAlarm(AlarmAction.DISARM, AlarmTable.CORRUPT, alarm.memberId(), alarm.cause(), nowNs);
             }
         }
         return false;
     }
 
     /** Submits an alarm request; a follower forwards it to the leader. */
-    private boolean submitAlarm(short action, int alarm, long memberId, int cause, long nowNs) {
+    private boolean submitAlarm(AlarmAction action, int alarm, long memberId, int cause, long nowNs) {
         encoder.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)
                 .sessionId(0)

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class MemberLevel {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLevel.class);
 
+    private final EntryLevel entryLevel = new EntryLevel();
     private final MemberMetadata metadata;
     private final int supported;
     private final int configuredMax;
@@ -54,6 +55,6 @@ public final class MemberLevel {
 
     /** The level that an entry needs; stops the member if it does not understand the entry. */
     public int of(Entry entry) {
-        return EntryLevel.require(entry.type(), entry.buffer(), entry.offset(), entry.length(), supported);
+        return entryLevel.require(entry.type(), entry.buffer(), entry.offset(), entry.length(), supported);
     }
 }

@@ -1,7 +1,5 @@
 package io.stele.server.node.request;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.stele.machine.auth.Principal;
 import io.stele.machine.request.Permission;
 import io.stele.server.node.envelope.Envelope;
@@ -9,15 +7,15 @@ import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.usage.Account;
 import io.stele.server.node.usage.Accounts;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
-import org.agrona.DirectBuffer;
+import io.stele.transport.view.BytesView;
+import io.stele.transport.view.RequestHead;
 
 /** Finds the accounts of a request, and adds what it has used to them and to its key prefix. Allocates nothing. */
 final class Billing {
     private final Accounts accounts;
     private final PeerConnections connections;
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final RequestHead head = new RequestHead();
+    private final BytesView key = new BytesView();
 
     Billing(Accounts accounts, PeerConnections connections) {
         this.accounts = accounts;
@@ -66,24 +64,9 @@ final class Billing {
                         && request.type().permission() != Permission.WATCH)) {
             return;
         }
-        DirectBuffer buffer = request.buffer();
-        int limit = request.offset() + request.availableLength();
-        int at = request.offset();
-        do {
-            if (at + MessageHeaderDecoder.ENCODED_LENGTH > limit) {
-                return;
-            }
-            at += MessageHeaderDecoder.ENCODED_LENGTH + header.wrap(buffer, at).blockLength();
-        } while (header.templateId() == TxnRequestDecoder.TEMPLATE_ID);
-        int keyAt = at + Integer.BYTES;
-        if (keyAt <= limit) {
-            accounts.addToPrefix(
-                    buffer,
-                    keyAt,
-                    Math.min(buffer.getInt(at, LITTLE_ENDIAN), limit - keyAt),
-                    count,
-                    bytes,
-                    executionNs);
+        if (head.wrap(request.buffer(), request.offset(), request.offset() + request.availableLength())
+                && head.nextField(key)) {
+            accounts.addToPrefix(key.buffer(), key.offset(), key.length(), count, bytes, executionNs);
         }
     }
 }

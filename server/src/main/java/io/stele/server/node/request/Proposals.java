@@ -19,7 +19,8 @@ import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.LeaseGrantRequestEncoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -34,12 +35,9 @@ final class Proposals {
     /** The fewest bytes that a comparison or a range takes in a transaction. */
     private static final int LOOKUP_LENGTH_MIN = 16;
 
-    private static final int TTL_OFFSET =
-            MessageHeaderEncoder.ENCODED_LENGTH + LeaseGrantRequestDecoder.ttlEncodingOffset();
-
-    private static final int LEASE_ID_OFFSET =
-            MessageHeaderEncoder.ENCODED_LENGTH + LeaseGrantRequestDecoder.leaseIdEncodingOffset();
-
+    private final MessageHeaderDecoder grantHeader = new MessageHeaderDecoder();
+    private final LeaseGrantRequestDecoder grant = new LeaseGrantRequestDecoder();
+    private final LeaseGrantRequestEncoder completedGrant = new LeaseGrantRequestEncoder();
     private final StateView state;
     private final PendingProposals pending;
     private final HeldRequests held;
@@ -201,12 +199,13 @@ final class Proposals {
      * again, and its old holder could revoke the new holder's lease.
      */
     private void completeGrant(MutableDirectBuffer entry) {
-        if (ttlMin > MachineLimits.LEASE_TTL_MIN
-                && entry.getLong(TTL_OFFSET, LeaseGrantRequestDecoder.BYTE_ORDER) < ttlMin) {
-            entry.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
+        grant.wrapAndApplyHeader(entry, 0, grantHeader);
+        completedGrant.wrap(entry, grant.offset());
+        if (ttlMin > MachineLimits.LEASE_TTL_MIN && grant.ttl() < ttlMin) {
+            completedGrant.ttl(ttlMin);
         }
-        if (entry.getLong(LEASE_ID_OFFSET, LeaseGrantRequestDecoder.BYTE_ORDER) == 0) {
-            entry.putLong(LEASE_ID_OFFSET, leaseIds.nextLong(1, Long.MAX_VALUE), LeaseGrantRequestDecoder.BYTE_ORDER);
+        if (grant.leaseId() == 0) {
+            completedGrant.leaseId(leaseIds.nextLong(1, Long.MAX_VALUE));
         }
     }
 }

@@ -13,6 +13,7 @@ import io.stele.server.watch.WatchOptions;
 import io.stele.server.watch.WatchOutput;
 import io.stele.server.watch.WatchQuota;
 import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -20,6 +21,7 @@ import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
 import io.stele.transport.codec.WatchProgressRequestDecoder;
+import io.stele.transport.view.BytesView;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
@@ -38,6 +40,7 @@ final class WatchRequests implements WatchOutput {
     private final WatchCreateRequestDecoder create = new WatchCreateRequestDecoder();
     private final WatchCancelRequestDecoder cancel = new WatchCancelRequestDecoder();
     private final WatchProgressRequestDecoder progress = new WatchProgressRequestDecoder();
+    private final BytesView ids = new BytesView();
     private long ledNs;
     private long restingNs;
 
@@ -86,9 +89,9 @@ final class WatchRequests implements WatchOutput {
         if (!responder.isConnected(request.connectionId())) {
             return; // it was closed while the request waited for a read index
         }
-        SelectWatchRequestDecoder select =
-                new SelectWatchRequestDecoder().wrapAndApplyHeader(request.buffer(), request.offset(), header);
-        Selection selection = Selection.of(state.machine().indexes().catalog(), request.buffer(), select.limit());
+        MessageSequence message = new MessageSequence().first(request.buffer(), request.offset(), request.length());
+        SelectWatchRequestDecoder select = message.decode(new SelectWatchRequestDecoder());
+        Selection selection = Selection.of(state.machine().indexes().catalog(), message);
         byte[] key = new byte[select.keyLength()];
         select.getKey(key, 0, key.length);
         byte[] rangeEnd = new byte[select.rangeEndLength()];
@@ -110,15 +113,15 @@ final class WatchRequests implements WatchOutput {
         if (state.serves()) {
             hub.deliverNow(nowNs); // flush batched events, so that the progress is current
         }
-        int count = progress.watchIdsLength() / Long.BYTES;
+        ids.wrapSkipped(buffer, progress.skipWatchIds(), progress.limit());
+        int count = ids.length() / Long.BYTES;
         if (count == 0) {
             hub.progress(connectionId, progress.correlationId());
             return;
         }
         long[] watchIds = new long[count];
-        int idsAt = progress.limit() + WatchProgressRequestDecoder.watchIdsHeaderLength();
         for (int i = 0; i < count; i++) {
-            watchIds[i] = buffer.getLong(idsAt + i * Long.BYTES, ByteOrder.LITTLE_ENDIAN);
+            watchIds[i] = buffer.getLong(ids.offset() + i * Long.BYTES, ByteOrder.LITTLE_ENDIAN);
         }
         hub.progress(connectionId, progress.correlationId(), watchIds);
     }
