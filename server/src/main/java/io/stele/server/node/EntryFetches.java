@@ -101,7 +101,7 @@ final class EntryFetches {
     private static final class Slot {
         final long logIndex;
         final long term;
-        final Fetch fetch = new Fetch();
+        final Fetch fetch = Fetch.ofLogEntry();
         boolean isReady;
 
         Slot(long logIndex, long term) {

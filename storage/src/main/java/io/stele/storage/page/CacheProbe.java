@@ -21,10 +21,7 @@ package io.stele.storage.page;
  *   <li>Snapshot, backup, {@code HashKV}: About 4 MiB ahead ({@link ScanReadAhead}). The transfer pauses.
  * </ul>
  *
- * <ul>
- *   <li>Short reads go first. Beyond its first two reads, an operation shares three quarters of the threads with the
- *       other long ones. A block is read once for all that need it, and neighbours together.
- * </ul>
+ * <p>The reads of log entries go first, and clients take turns: see {@link ReadOrder}.
  */
 public final class CacheProbe {
     /** Then the operation runs and waits: it needs more blocks than stay cached, or a long chain of them. */

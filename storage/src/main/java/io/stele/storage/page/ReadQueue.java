@@ -2,9 +2,7 @@ package io.stele.storage.page;
 
 import io.stele.storage.file.ReadBuffers;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -17,34 +15,39 @@ import org.agrona.collections.IntHashSet;
  * the bytes. A block is read once for all that wait for it, and neighbours are read together. The copies of an
  * {@link ExtentBatch} share the same threads.
  *
- * <p>The first reads of each {@link Fetch} go first, and the others may take only some of the threads. So a get does
- * not wait behind the reads of a list or a snapshot.
+ * <p>The log's reads go first, and some threads are kept free for them. The others take turns: see {@link ReadOrder}.
  */
 final class ReadQueue {
-    private static final int BULK_RUNNING_MAX = PageCachePolicy.READS_MAX * 3 / 4;
-    private static final int URGENT_READS_PER_FETCH = 2;
-    private static final int READ_BYTES_MAX = 512 * 1024;
+    /** The threads that only the log may use, and equally those that it must leave to the others. */
+    static final int RESERVED_THREADS = 4;
+
     /** Of all queued reads. Beyond it, a fetch waits for the newest read and then probes again. */
     static final int BLOCKS_MAX = 32 * 1024;
+
     /** Likewise of the pairs of a fetch and a read that it waits for. */
     private static final int WAITS_MAX = 256 * 1024;
 
+    private static final int READ_BYTES_MAX = 512 * 1024;
+
     private final PageFile file;
     private final int blockBytes;
-    private final Int2ObjectHashMap<Read> byBlock = new Int2ObjectHashMap<>();
-    private final ArrayDeque<Read> urgent = new ArrayDeque<>();
-    private final ArrayDeque<Read> bulk = new ArrayDeque<>();
-    private final Queue<Read> ended = new ConcurrentLinkedQueue<>();
+    private final Int2ObjectHashMap<BlockRead> byBlock = new Int2ObjectHashMap<>();
+    private final ReadOrder order = new ReadOrder();
+    private final Queue<BlockRead> ended = new ConcurrentLinkedQueue<>();
     private final IntHashSet failedBlocks = new IntHashSet();
 
+    /** Stands in for the waiter of reads that nothing waits for yet. */
+    private final Fetch readAhead = new Fetch();
+
     private Executor readers;
+
     /** Shared by all threads, since its content is never used. */
     private ByteBuffer discarded;
 
-    private Read newest;
+    private BlockRead newest;
     private int waitCount;
-    private int runningCount;
-    private int bulkRunningCount;
+    private int logRunningCount;
+    private int otherRunningCount;
     private long readCount;
 
     ReadQueue(PageFile file) {
@@ -61,15 +64,18 @@ final class ReadQueue {
     }
 
     boolean isEmpty() {
-        return byBlock.isEmpty() && waitCount == 0;
+        return waitCount == 0 && logRunningCount + otherRunningCount == 0;
     }
 
     boolean isFull(Fetch fetch) {
-        return Math.max(fetch.blockCount, fetch.readCount) >= Fetch.BLOCKS_MAX || (fetch.isWaiting() && isFull());
+        return Math.max(fetch.blockCount, fetch.reads.size()) >= Fetch.BLOCKS_MAX
+                || (fetch.isWaiting() && isFullFor(fetch));
     }
 
-    private boolean isFull() {
-        return byBlock.size() >= BLOCKS_MAX || waitCount >= WAITS_MAX;
+    /** Other clients' backlog must keep out neither the log nor a client that has none, so those have higher limits. */
+    private boolean isFullFor(Fetch fetch) {
+        int multiple = Math.max(byBlock.size() / BLOCKS_MAX, waitCount / WAITS_MAX);
+        return multiple > 0 && multiple >= (fetch.isOfLog() ? 3 : order.hasLine(fetch.owner) ? 1 : 2);
     }
 
     boolean isRequested(int block) {
@@ -91,42 +97,43 @@ final class ReadQueue {
 
     /** Queues a read of the blocks. {@code fetch} waits for it, unless it is null. */
     void request(Fetch fetch, int block, int count) {
-        if (isFull() || (fetch != null && isFull(fetch))) {
-            if (fetch != null) {
-                fetch.isComplete = false;
+        if (fetch == null) {
+            if (!isFullFor(readAhead)) {
+                add(readAhead, block, count);
             }
-            if (fetch != null && !fetch.isWaiting()) {
+        } else if (!isFullFor(fetch) && !isFull(fetch)) {
+            add(fetch, block, count);
+        } else {
+            fetch.isComplete = false;
+            if (!fetch.isWaiting()) {
                 fetch.roundCount--; // this round brings it nothing
                 join(
                         fetch,
                         newest != null ? newest : byBlock.values().iterator().next());
             }
-            return;
         }
+    }
+
+    private void add(Fetch fetch, int block, int count) {
         for (int i = block; i < block + count; i++) {
-            Read read = byBlock.get(i);
+            BlockRead read = byBlock.get(i);
             if (read == null) {
-                read = mayExtendNewest(fetch, i) ? newest : new Read(i);
+                read = mayExtendNewest(fetch, i) ? newest : new BlockRead(i);
                 read.count++;
                 byBlock.put(i, read);
                 newest = read;
-                if (fetch != null) {
-                    fetch.blockCount++;
-                }
+                fetch.blockCount++;
             }
             join(fetch, read);
         }
     }
 
-    /** Queues a bulk read that keeps its bytes and returns whether it succeeded. Only {@code fetch} waits for it. */
+    /** Queues a read that keeps its bytes and returns whether it succeeded. Only {@code fetch} waits for it. */
     void submit(Fetch fetch, Predicate<PageFile> task) {
-        Read read = new Read(0);
+        BlockRead read = new BlockRead(0);
         read.task = task;
-        read.waiters.add(fetch);
-        waitCount++;
-        fetch.readCount++;
         fetch.isComplete = true;
-        bulk.add(read);
+        join(fetch, read);
         dispatch();
     }
 
@@ -135,125 +142,114 @@ final class ReadQueue {
                 && !newest.isStarted
                 && newest.block + newest.count == block
                 && (newest.count + 1) * blockBytes <= READ_BYTES_MAX
-                && newest.lastWaiter() == fetch;
+                && newest.waiters.size() == 1
+                && newest.waiters.contains(fetch);
     }
 
-    private void join(Fetch fetch, Read read) {
-        if (fetch != null && read.lastWaiter() != fetch) {
-            read.waiters.add(fetch);
+    private void join(Fetch fetch, BlockRead read) {
+        if (read.waiters.add(fetch)) {
             waitCount++;
-            if (++fetch.readCount <= URGENT_READS_PER_FETCH && !read.isUrgent && !read.isStarted) {
-                read.isUrgent = true;
-                urgent.add(read);
+            fetch.reads.add(read);
+            fetch.queue = this;
+            if (!read.isStarted) {
+                order.add(fetch, read);
             }
         }
-        if (!read.isUrgent && !read.isBulk) {
-            read.isBulk = true;
-            bulk.add(read);
+    }
+
+    void cancel(Fetch fetch) {
+        order.remove(fetch);
+        for (BlockRead read : fetch.reads) {
+            read.waiters.remove(fetch);
+            waitCount--;
+            if (read.waiters.isEmpty() && !read.isStarted) {
+                release(read);
+            }
         }
+        fetch.endRound();
+        fetch.isComplete = false;
     }
 
     /** Starts queued reads while threads are free. */
     void dispatch() {
-        while (runningCount < PageCachePolicy.READS_MAX) {
-            // Bulk reads keep one thread, so that a flood of gets does not stop them.
-            boolean isBulksTurn = !bulk.isEmpty()
-                    && (bulkRunningCount == 0 || (urgent.isEmpty() && bulkRunningCount < BULK_RUNNING_MAX));
-            Read read = isBulksTurn ? bulk.poll() : urgent.poll();
+        int shareMax = PageCachePolicy.READS_MAX - RESERVED_THREADS;
+        while (logRunningCount + otherRunningCount < PageCachePolicy.READS_MAX) {
+            BlockRead read = logRunningCount < shareMax ? order.pollOfLog() : null;
+            boolean isForLog = read != null;
+            if (!isForLog && otherRunningCount < shareMax) {
+                read = order.pollInTurn();
+            }
             if (read == null) {
                 return;
             }
-            if (!read.isStarted) {
-                start(read, isBulksTurn);
-            }
+            start(read, isForLog);
         }
     }
 
-    private void start(Read read, boolean asBulk) {
+    private void start(BlockRead read, boolean isForLog) {
         if (discarded == null) {
             discarded = ReadBuffers.allocate(READ_BYTES_MAX);
         }
         read.isStarted = true;
-        read.runsAsBulk = asBulk;
-        runningCount++;
-        bulkRunningCount += asBulk ? 1 : 0;
+        read.runsForLog = isForLog;
+        logRunningCount += isForLog ? 1 : 0;
+        otherRunningCount += isForLog ? 0 : 1;
         readCount++;
-        readers.execute(read);
+        readers.execute(() -> run(read));
+    }
+
+    /** On a reader thread. */
+    private void run(BlockRead read) {
+        try {
+            read.hasSucceeded = read.task != null
+                    ? read.task.test(file)
+                    : file.load(
+                            (long) read.block * blockBytes,
+                            discarded.duplicate().limit(read.count * blockBytes));
+        } finally {
+            ended.add(read);
+        }
     }
 
     /** Tells the waiters of the reads that have ended, and starts the next ones. */
     void collect() {
-        for (Read read = ended.poll(); read != null; read = ended.poll()) {
-            runningCount--;
-            bulkRunningCount -= read.runsAsBulk ? 1 : 0;
-            finish(read);
+        for (BlockRead read = ended.poll(); read != null; read = ended.poll()) {
+            logRunningCount -= read.runsForLog ? 1 : 0;
+            otherRunningCount -= read.runsForLog ? 0 : 1;
+            if (failedBlocks.size() >= BLOCKS_MAX) {
+                failedBlocks.clear();
+            }
+            for (int i = read.block; i < read.block + read.count && !read.hasSucceeded; i++) {
+                failedBlocks.add(i);
+            }
+            release(read);
         }
         dispatch();
     }
 
     /** Releases all waiters, because the file is being closed. */
     void abandon() {
-        for (Read read : new ArrayList<>(byBlock.values())) {
-            read.waiters.forEach(Fetch::onReadEnded);
-            read.waiters.clear();
+        order.clear();
+        for (BlockRead read : new ArrayList<>(byBlock.values())) {
+            release(read);
         }
-        urgent.clear();
-        bulk.clear();
     }
 
+    /** Forgets a read that has ended or will never start, and releases its waiters. */
     @SuppressWarnings("ReferenceEquality")
-    private void finish(Read read) {
-        if (failedBlocks.size() >= BLOCKS_MAX) {
-            failedBlocks.clear();
-        }
+    private void release(BlockRead read) {
         for (int i = read.block; i < read.block + read.count; i++) {
             byBlock.remove(i);
-            if (!read.hasSucceeded) {
-                failedBlocks.add(i);
-            }
         }
         waitCount -= read.waiters.size();
         newest = newest == read ? null : newest;
         for (Fetch waiter : read.waiters) {
             waiter.isComplete &= read.hasSucceeded;
-            waiter.onReadEnded();
-        }
-    }
-
-    private final class Read implements Runnable {
-        final int block;
-        final List<Fetch> waiters = new ArrayList<>(2);
-        int count;
-        /** The queues that it has been put into. A bulk read becomes urgent when an urgent fetch joins it. */
-        boolean isUrgent;
-
-        boolean isBulk;
-        boolean isStarted;
-        boolean runsAsBulk;
-        boolean hasSucceeded;
-
-        /** Null for a read of blocks into the page cache. */
-        Predicate<PageFile> task;
-
-        Read(int block) {
-            this.block = block;
-        }
-
-        Fetch lastWaiter() {
-            return waiters.isEmpty() ? null : waiters.get(waiters.size() - 1);
-        }
-
-        /** On a reader thread. */
-        @Override
-        public void run() {
-            try {
-                hasSucceeded = task != null
-                        ? task.test(file)
-                        : file.load(
-                                (long) block * blockBytes, discarded.duplicate().limit(count * blockBytes));
-            } finally {
-                ended.add(this);
+            if (waiter.reads.size() == 1) {
+                order.remove(waiter); // others' turns may have started all its reads
             }
+            waiter.onReadEnded(read);
         }
+        read.waiters.clear();
     }
 }

@@ -79,7 +79,7 @@ final class CacheProbeTest {
     }
 
     @Test
-    void shouldStartTheReadOfAGetWhileALongReadIsQueued() {
+    void shouldGiveAGetItsTurnWhileALongReadIsQueued() {
         await(() -> probe.run(new Fetch(), () -> tree.get(key(0), 0, Integer.BYTES, null)));
         Fetch list = new Fetch();
         probe.run(list, () -> {
@@ -92,7 +92,10 @@ final class CacheProbeTest {
 
         Fetch get = new Fetch();
         assertFalse(get(get, KEYS - 2));
-        assertEquals(ofList + 1, running.size());
+        for (int i = 0; i < 2; i++) { // the list's turn, and then the get's
+            running.poll().run();
+            poll();
+        }
         running.pollLast().run();
         poll();
 

@@ -24,10 +24,11 @@ final class ColdReads {
     /** A read and its rounds of disk reads. */
     final class Read {
         final Envelope request;
-        final Fetch fetch = new Fetch(this::onFetched);
+        final Fetch fetch;
 
         private Read(Envelope request) {
             this.request = request;
+            fetch = Fetch.ofClient(request.caller().address(), this::onFetched);
         }
 
         private void onFetched() {
@@ -61,13 +62,14 @@ final class ColdReads {
         return null;
     }
 
-    /** Removes the matching reads, whose disk reads go on, and returns their requests. */
+    /** Removes the matching reads, drops the disk reads that only they wait for, and returns their requests. */
     List<Envelope> remove(Predicate<Envelope> isRemoved) {
         List<Read> reads =
                 parked.stream().filter(read -> isRemoved.test(read.request)).toList();
         List<Envelope> requests = new ArrayList<>();
         for (Read read : reads) {
             unpark(read);
+            read.fetch.cancel();
             requests.add(read.request);
         }
         return requests;

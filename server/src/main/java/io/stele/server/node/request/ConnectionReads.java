@@ -46,7 +46,8 @@ final class ConnectionReads {
     }
 
     void open(Envelope request, SlicedRead read) {
-        scans.add(new Scan(request.keepHead(), read, new Fetch()));
+        scans.add(new Scan(
+                request.keepHead(), read, Fetch.ofClient(request.caller().address(), () -> {})));
     }
 
     /** The scan whose turn it is; null for none. */
@@ -76,6 +77,7 @@ final class ConnectionReads {
 
     void close(Scan scan) {
         scans.removeLastOccurrence(scan);
+        scan.fetch.cancel();
         scan.read.close();
     }
 
