@@ -47,6 +47,12 @@ final class PeerTraffic implements PeerHandler {
     /** While a snapshot arrives: several chunks, which then share a duty cycle and an acknowledgement. */
     private static final int SNAPSHOT_FRAMES_PER_CYCLE = 768;
 
+    /**
+     * How long a follower leaves appends in their stream while it waits for a WAL segment. The replies to its clients'
+     * writes and keep-alives wait behind them, so it then drops the appends, and the leader sends them again later.
+     */
+    private static final long DEFERRAL_NS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final int MALFORMED_PER_WARNING = 1000;
     private static final long UNKNOWN_PEER_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -71,6 +77,7 @@ final class PeerTraffic implements PeerHandler {
     private final Message refusal = new Message();
     private final PeerHandler raftOnly = new RaftFrames(this);
     private long nextUnknownPeerLogNs;
+    private long hadSegmentNs;
     private long malformedCount;
     private boolean isDuplicate;
 
@@ -101,14 +108,22 @@ final class PeerTraffic implements PeerHandler {
         monitor = diagnostics.peerMonitor();
         leadership = owners.diagnostics().leadership();
         nextUnknownPeerLogNs = time.nanoTime();
+        hadSegmentNs = time.nanoTime();
     }
 
-    /** Polls frames, then continues queued appends and snapshot transfers. Appends wait for a WAL segment. */
+    /** Polls frames, then continues queued appends and snapshot transfers. */
     int doWork(long nowNs) {
-        boolean defersAppends = !raft.isLeader() && log.awaitsSegment();
+        if (!awaitsSegment()) {
+            hadSegmentNs = nowNs;
+        }
+        boolean defersAppends = awaitsSegment() && nowNs - hadSegmentNs < DEFERRAL_NS_MAX;
         int limit = receiver.isReceiving() ? SNAPSHOT_FRAMES_PER_CYCLE : FRAMES_PER_CYCLE;
         int workCount = defersAppends ? peers.pollUrgent(this, limit) : peers.poll(this, limit);
         return workCount + sender.doWork() + snapshots.doWork(nowNs) + receiver.doWork(nowNs);
+    }
+
+    private boolean awaitsSegment() {
+        return !raft.isLeader() && log.awaitsSegment();
     }
 
     /** Polls heartbeats and votes only. Other urgent frames are dropped, and bulk frames stay queued. */
@@ -164,7 +179,7 @@ final class PeerTraffic implements PeerHandler {
     }
 
     private void step(Message message, long nowNs) {
-        if (!handshake.mayStep(message.type()) || wouldFillDisk(message)) {
+        if (!handshake.mayStep(message.type()) || hasNoSpaceFor(message)) {
             return;
         }
         if (message.type() == MessageType.HEARTBEAT_REPLY) {
@@ -183,11 +198,11 @@ final class PeerTraffic implements PeerHandler {
     }
 
     /** A fenced member writes no checkpoints, so its WAL only grows. On a full disk it votes but accepts no entries. */
-    private boolean wouldFillDisk(Message message) {
+    private boolean hasNoSpaceFor(Message message) {
         return message.type() == MessageType.APPEND
                 && message.entryCount() > 0
-                && state.isFenced()
-                && state.isDiskFull();
+                && ((state.isFenced() && state.isDiskFull())
+                        || (awaitsSegment() && time.nanoTime() - hadSegmentNs >= DEFERRAL_NS_MAX));
     }
 
     /** A removed member campaigns until it learns that its removal is committed. The rejection carries that index. */

@@ -206,6 +206,13 @@ public final class CanonicalReply {
         return new UnsafeBuffer(answer).getLong(BODY + PutReplyDecoder.revisionEncodingOffset(), LITTLE_ENDIAN);
     }
 
+    /** A copy of a reply with another revision in its header. */
+    public static byte[] withRevision(byte[] answer, long revision) {
+        byte[] copy = answer.clone();
+        new UnsafeBuffer(copy).putLong(BODY + PutReplyDecoder.revisionEncodingOffset(), revision, LITTLE_ENDIAN);
+        return copy;
+    }
+
     public static boolean isTxnThatSucceeded(byte[] answer) {
         UnsafeBuffer buffer = new UnsafeBuffer(answer);
         return RequestFrame.templateId(buffer, 0) == TxnReplyDecoder.TEMPLATE_ID && (buffer.getByte(FLAGS) & 4) != 0;

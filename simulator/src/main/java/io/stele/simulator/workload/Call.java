@@ -40,6 +40,9 @@ public final class Call {
     /** The newest revision then. */
     public long invokedAtRevision;
 
+    /** In a cluster: the revision of the newest write that had been acknowledged then. */
+    public long acknowledgedRevisionThen;
+
     /** Whether the reply was queued on its connection, so that the time of its creation is unknown. */
     public boolean isLate;
 

@@ -11,6 +11,7 @@ import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.LeaseExpireRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -22,8 +23,8 @@ import org.agrona.concurrent.NanoClock;
  *                        full one) plus an election timeout, so a leader change never shortens a lease
  *   grant applied        the TTL starts
  *   keep-alive           the TTL restarts (see {@link LeaseRequests})
- *   deadline reached     the expiry is proposed, and takes effect if applied in the same term. A renewal before the
- *                        proposal cancels it; a later one waits for the outcome
+ *   deadline reached     the expiry is proposed, and takes effect if applied in the same term. It is proposed only
+ *                        once all keep-alives from before the deadline are answered; a later one waits for the outcome
  *   long lease ages      a checkpoint is proposed, so that a later leader does not restart the full TTL
  *   loses leadership     all timers are dropped
  * </pre>
@@ -108,8 +109,11 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         hasPaused = true;
     }
 
-    /** {@code polledNs}: when clients were last polled. The lease clock stops while keep-alives are not read. */
-    public int doWork(long polledNs) {
+    /**
+     * @param polledNs when clients were last polled. The lease clock stops while keep-alives are not read
+     * @param hasKeepAliveFromBefore whether a keep-alive that arrived before this time is still unanswered
+     */
+    public int doWork(long polledNs, LongPredicate hasKeepAliveFromBefore) {
         if (timers != null && !isActive()) {
             end();
         }
@@ -124,7 +128,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         }
         int workCount = load();
         workCount += timers.poll(clock.nowMs(), STEPS_PER_CYCLE, this);
-        workCount += proposeExpiries();
+        workCount += proposeExpiries(polledNs, hasKeepAliveFromBefore);
         return workCount + checkpoints.propose(clock.nowMs());
     }
 
@@ -182,6 +186,19 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
                 : slot;
     }
 
+    /** Whether this member is the active leader and has a timer for the lease. Reads nothing from the state. */
+    public boolean knows(long leaseId) {
+        return isActive() && timers.find(leaseId) != LeaseTimers.NONE;
+    }
+
+    /** Restarts the TTL of a live lease without a promise to its client. A longer life is always safe. */
+    public void extend(long leaseId) {
+        int slot = isActive() ? timers.find(leaseId) : LeaseTimers.NONE;
+        if (slot != LeaseTimers.NONE && timers.state(slot) == State.LIVE) {
+            renew(slot);
+        }
+    }
+
     /** Restarts the lease's TTL. */
     public void renew(int slot) {
         long nowMs = clock.nowMs(cycleTime.nanoTime());
@@ -223,11 +240,15 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         }
     }
 
-    private int proposeExpiries() {
+    private int proposeExpiries(long polledNs, LongPredicate hasKeepAliveFromBefore) {
         int count = 0;
         int refused = 0;
         int slot = timers.firstDue();
         while (slot != LeaseTimers.NONE && expiringCount < EXPIRING_MAX && refused < REFUSED_MAX && mayExpire()) {
+            long overdueMs = clock.nowMs() - timers.deadlineMs(slot);
+            if (hasKeepAliveFromBefore.test(polledNs - TimeUnit.MILLISECONDS.toNanos(overdueMs - 1))) {
+                break;
+            }
             if (propose(slot)) {
                 timers.stop(slot);
                 timers.state(slot, State.EXPIRING);

@@ -3,6 +3,7 @@ package io.stele.server.node.request;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.request.Permission;
+import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
 import io.stele.machine.request.Router;
 import io.stele.server.auth.AuditLog;
@@ -173,7 +174,7 @@ final class AccessControl implements AutoCloseable {
 
     private boolean admitCaller(Envelope request, long nowNs) {
         Caller caller = request.caller();
-        if (parked.has(caller)) {
+        if (parked.has(caller) && request.type() != RequestType.LEASE_KEEP_ALIVE) {
             return park(request, Wait.NOTHING);
         }
         if (request.type().permission() == Permission.PUBLIC) {

@@ -48,7 +48,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 final class ForwardedRequests {
 
-    /** The limit on requests in flight to the leader. */
+    /** The limit on requests in flight to the leader. Keep-alives may exceed it by as many again. */
     static final int IN_FLIGHT_MAX = 16 * 1024;
 
     private static final int LENGTH_LENGTH = Integer.BYTES;
@@ -141,9 +141,10 @@ final class ForwardedRequests {
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
             return ApiError.NO_LEADER; // it has not accepted this boot ID yet, or cannot reply
         }
-        if (waiting.size() >= IN_FLIGHT_MAX
+        boolean isKeepAlive = envelope.type() == RequestType.LEASE_KEEP_ALIVE; // it does not queue behind writes
+        if (waiting.size() >= (isKeepAlive ? 2 * IN_FLIGHT_MAX : IN_FLIGHT_MAX)
                 || (raft.term() == pausedTerm && nowNs - resumeNs < 0)
-                || (longRequestId == lastRequestId && waiting.containsKey(longRequestId))
+                || (!isKeepAlive && waiting.containsKey(longRequestId))
                 || (envelope.length() > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(leaderId))) {
             return ApiError.TOO_MANY_REQUESTS;
         }

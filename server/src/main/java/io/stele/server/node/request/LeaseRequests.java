@@ -11,7 +11,6 @@ import io.stele.server.node.lease.LeaseTimers.State;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -25,6 +24,9 @@ import org.agrona.ExpandableArrayBuffer;
  *
  * <p>Each has waited for a read index, so a deposed leader renews nothing and a missing lease is really gone. Only the
  * renewal of a lease with a checkpointed TTL goes through the log.
+ *
+ * <p>A keep-alive that reaches the leader in time saves its lease, however late it is answered: no lease expires while
+ * a keep-alive from before its deadline waits, and one that the leader fails for lack of time still restarts the TTL.
  */
 final class LeaseRequests {
     /** Keep-alives that wait for a pending expiry or renewal entry. */
@@ -34,7 +36,7 @@ final class LeaseRequests {
 
     private final StateView state;
     private final LeaseKeeper keeper;
-    private final LinearizableReads reads;
+    private final KeepAliveQueue queue;
     private final Responder responder;
     private final NodeCounters counters;
     private final Consumer<Envelope> resubmit;
@@ -43,20 +45,19 @@ final class LeaseRequests {
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final LeaseKeepAliveRequestEncoder keepAliveEncoder = new LeaseKeepAliveRequestEncoder();
-    private final LeaseKeepAliveRequestDecoder keepAlive = new LeaseKeepAliveRequestDecoder();
     private final LeaseTimeToLiveRequestDecoder timeToLive = new LeaseTimeToLiveRequestDecoder();
     private long seenOutcomes;
 
     LeaseRequests(
             StateView state,
             LeaseKeeper keeper,
-            LinearizableReads reads,
+            KeepAliveQueue queue,
             Responder responder,
             NodeCounters counters,
             Consumer<Envelope> resubmit) {
         this.state = state;
         this.keeper = keeper;
-        this.reads = reads;
+        this.queue = queue;
         this.responder = responder;
         this.counters = counters;
         this.resubmit = resubmit;
@@ -67,6 +68,19 @@ final class LeaseRequests {
         return request.origin() == Origin.INTERNAL && request.type() == RequestType.LEASE_KEEP_ALIVE;
     }
 
+    /** Takes over a keep-alive that has reached the leader. */
+    void onKeepAliveArrived(Envelope request, long nowNs) {
+        if (!queue.unconfirmed().add(request, nowNs)) {
+            failKeepAlive(request, ApiError.TOO_MANY_REQUESTS);
+        }
+    }
+
+    /** Fails a keep-alive that the leader has no time or memory for. Its client gets a whole TTL to try again. */
+    void failKeepAlive(Envelope request, ApiError error) {
+        keeper.extend(queue.leaseId(request));
+        responder.fail(request, error);
+    }
+
     void keepAlive(Envelope request) {
         if (isConfirmation(request)) {
             if (keeper.isActive()) {
@@ -74,11 +88,7 @@ final class LeaseRequests {
             }
             responder.release(request, ErrorCode.OK);
         } else if (isClockConfirmed()) {
-            renew(
-                    request,
-                    keepAlive
-                            .wrapAndApplyHeader(request.buffer(), request.offset(), header)
-                            .leaseId());
+            renew(request, queue.leaseId(request));
         } else {
             resubmit.accept(request);
         }
@@ -121,7 +131,7 @@ final class LeaseRequests {
         return count;
     }
 
-    /** An entry may stay undecided for long: a leader whose disk hangs remains the leader. */
+    /** An entry may stay undecided for long: a leader whose disk hangs may have no successor. */
     int expire(long nowNs) {
         int count = 0;
         while (!waiting.isEmpty() && waiting.peek().request.isExpired(nowNs)) {
@@ -146,7 +156,7 @@ final class LeaseRequests {
                 .correlationId(keeper.clock().pauseCount())
                 .leaseId(0);
         Envelope request = responder.openInternal(buffer, keepAliveEncoder.limit(), nowNs);
-        if (!reads.add(request, nowNs)) {
+        if (!queue.unconfirmed().add(request, nowNs)) {
             onConfirmationFailed(request);
         }
     }
@@ -169,7 +179,7 @@ final class LeaseRequests {
         } else if (keeper.renewThroughLog(slot)) {
             await(request, leaseId);
         } else {
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+            failKeepAlive(request, ApiError.TOO_MANY_REQUESTS);
         }
     }
 

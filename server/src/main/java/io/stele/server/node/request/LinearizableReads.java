@@ -51,10 +51,23 @@ final class LinearizableReads {
     private final ArrayDeque<Batch> free = new ArrayDeque<>();
     private Batch open;
     private long bytes;
+    private final long firstRequestId;
     private long nextRequestId;
 
     LinearizableReads(long firstRequestId) {
+        this.firstRequestId = firstRequestId;
         nextRequestId = firstRequestId;
+    }
+
+    /** Whether the ID is that of one of this queue's batches. */
+    boolean hasIssued(long requestId) {
+        return Long.compareUnsigned(requestId - firstRequestId, nextRequestId - firstRequestId) < 0;
+    }
+
+    /** The read that has waited longest; null if there is none. */
+    Envelope oldest() {
+        Batch first = waiting.isEmpty() ? open : waiting.peek();
+        return first == null ? null : first.reads.peek();
     }
 
     /** False if the queue is full. */

@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.Proposer;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.counters.NodeCounters;
@@ -25,6 +26,7 @@ import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.ErrorCode;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.slf4j.LoggerFactory;
@@ -69,6 +71,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final Completions completions;
     private final MemberRequests members;
     private final LeaseKeeper leaseKeeper;
+    private final KeepAliveQueue keepAlives;
+    private final LongPredicate hasKeepAliveFromBefore;
     private final LeaseRequests leases;
     private final WatchRequests watches;
     private final Handlers handlers;
@@ -113,7 +117,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
         completions = new Completions(raft, pending, members, delayed, responder, counters);
         leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
-        leases = new LeaseRequests(state, leaseKeeper, reads, responder, counters, this::submit);
+        keepAlives = new KeepAliveQueue(log, state, config.bootId() ^ Long.MIN_VALUE, leaseKeeper::knows, readServer);
+        hasKeepAliveFromBefore = keepAlives::hasOlderThan;
+        leases = new LeaseRequests(state, leaseKeeper, keepAlives, responder, counters, this::submit);
         watches = new WatchRequests(config, raft, state, responder);
         handlers = new Handlers(
                 new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access, fairShare),
@@ -215,7 +221,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     private void awaitReadIndex(Envelope request, long nowNs) {
-        if (!reads.add(request, nowNs)) {
+        if (request.type() == RequestType.LEASE_KEEP_ALIVE) {
+            leases.onKeepAliveArrived(request, nowNs);
+        } else if (!reads.add(request, nowNs)) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS);
         }
     }
@@ -234,7 +242,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             forwarded.sendBack(request);
             return;
         }
-        ApiError error = held.isBackPressured()
+        ApiError error = held.isBackPressured() && request.type() != RequestType.LEASE_KEEP_ALIVE
                 ? ApiError.TOO_MANY_REQUESTS
                 : forwarded.forward(request, state.machine().featureLevel(), nowNs);
         if (error == ApiError.TOO_MANY_REQUESTS) {
@@ -280,22 +288,30 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         }
         workCount += held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
         workCount += fairShare.doWork(hasCapacity, nowNs);
-        if (reads.wantsClosing()) {
-            raft.requestRead(reads.closeBatch(nowNs));
-            workCount++;
+        return workCount + requestReadIndex(reads, nowNs) + requestReadIndex(keepAlives.unconfirmed(), nowNs);
+    }
+
+    private int requestReadIndex(LinearizableReads queue, long nowNs) {
+        if (!queue.wantsClosing()) {
+            return 0;
         }
-        return workCount;
+        raft.requestRead(queue.closeBatch(nowNs));
+        return 1;
     }
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
     public int afterApply(long nowNs) {
-        int workCount = delayed.doWork(nowNs) + leaseKeeper.doWork(polledNs) + watches.deliver(nowNs);
+        int workCount =
+                delayed.doWork(nowNs) + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore) + watches.deliver(nowNs);
         return workCount + (state.isFenced() ? 0 : members.doWork(this, nowNs));
     }
 
     /** Serves confirmed reads, or their first slices. */
     public int serve(long nowNs) {
-        return reads.serve(state.machine().appliedIndex(), readServer) + forwarded.doWork(nowNs) + responder.retry();
+        return keepAlives.doWork()
+                + reads.serve(state.machine().appliedIndex(), readServer)
+                + forwarded.doWork(nowNs)
+                + responder.retry();
     }
 
     /** Serves deferred reads, and slices of long reads and of unsynced watchers. */
@@ -307,7 +323,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Times requests out. Call after {@link #serve}: after a pause, results and deadlines arrive together. */
     public int expire(long nowNs) {
         access.onTick(nowNs);
-        return completions.expire(nowNs) + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer) + leases.expire(nowNs);
+        return completions.expire(nowNs)
+                + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
+                + keepAlives.expire(nowNs)
+                + leases.expire(nowNs);
     }
 
     public void flush() {
@@ -321,11 +340,15 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     public void onReadIndex(long requestId, long readIndex, long nowNs) {
-        reads.onConfirmed(requestId, readIndex, nowNs);
+        queueOf(requestId).onConfirmed(requestId, readIndex, nowNs);
     }
 
     public void onReadIndexFailed(long requestId) {
-        reads.onDropped(requestId, readServer);
+        queueOf(requestId).onDropped(requestId, readServer);
+    }
+
+    private LinearizableReads queueOf(long requestId) {
+        return reads.hasIssued(requestId) ? reads : keepAlives.unconfirmed();
     }
 
     public void onForwardedRequest(long memberId, DirectBuffer frame, int offset, int length, long nowNs) {
@@ -352,6 +375,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     public void onFenced() {
         handlers.abortScans();
         reads.dropAll(readServer);
+        keepAlives.dropAll();
     }
 
     // Status
@@ -440,6 +464,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             counters.onReadIndexFailed();
             if (LeaseRequests.isConfirmation(request)) {
                 leases.onConfirmationFailed(request);
+            } else if (request.type() == RequestType.LEASE_KEEP_ALIVE) {
+                leases.failKeepAlive(request, ApiError.TIMEOUT);
             } else {
                 responder.fail(request, ApiError.TIMEOUT);
             }

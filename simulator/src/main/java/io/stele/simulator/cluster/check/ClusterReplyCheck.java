@@ -34,6 +34,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *       request was sent.
  *   <li>A linearizable read shows a state between the cluster's highest applied index when it was sent and the member's
  *       applied index when it replied.
+ *   <li>A keep-alive shows the lease of such a state. The revision in its header is that of the leader's state, which
+ *       includes every write that had been acknowledged when it was sent.
  *   <li>A serializable read shows a state of its member.
  *   <li>Every entry is a request that a client sent, and no request becomes two entries. An acknowledged write is an
  *       entry, and a write that was reported to have no effect is not.
@@ -64,6 +66,7 @@ public final class ClusterReplyCheck {
 
     private final AccessCheck access;
     private long lastCall;
+    private long acknowledgedRevision;
 
     /** The state after each entry. */
     private final List<Moment> moments = new ArrayList<>();
@@ -94,6 +97,7 @@ public final class ClusterReplyCheck {
     public void onInvoked(Call call, long memberApplied) {
         call.invokedAtIndex = prefix.lastIndex();
         call.invokedAtRevision = model.revision();
+        call.acknowledgedRevisionThen = acknowledgedRevision;
         call.memberAppliedThen = memberApplied;
         calls.put(call.correlationId, call);
         lastCall = call.correlationId;
@@ -187,6 +191,8 @@ public final class ClusterReplyCheck {
                     "durability", call + " was answered" + CanonicalReply.text(answer) + "\n  but is not in the log");
         } else {
             compare(call, answer, (byte[]) call.expected);
+            acknowledgedRevision = Math.max(
+                    acknowledgedRevision, moments.get((int) call.logIndex).revision());
             nameSession(call);
         }
     }
@@ -247,6 +253,10 @@ public final class ClusterReplyCheck {
         if (call.templateId == SelectRequestDecoder.TEMPLATE_ID && error == null) {
             coverage.note(call.frames.size() > 1 ? Sometimes.SELECT_IN_SEVERAL_FRAMES : Sometimes.SELECT_IN_ONE_FRAME);
         }
+        if (call.templateId == LeaseKeepAliveRequestDecoder.TEMPLATE_ID && error == null) {
+            onRenewal(call, answer, from, to);
+            return;
+        }
         byte[] newest = model.readAt(call.request, moments.get((int) to));
         if (Arrays.equals(answer, newest)) {
             return;
@@ -268,6 +278,24 @@ public final class ClusterReplyCheck {
             }
         }
         compare(call, answer, newest);
+    }
+
+    private void onRenewal(Call call, byte[] answer, long from, long to) {
+        long revision = CanonicalReply.revision(answer);
+        if (revision < call.acknowledgedRevisionThen || revision > model.revision()) {
+            throw new Violation(
+                    "real time",
+                    call + " was answered at revision " + revision + ", it was sent when revision "
+                            + call.acknowledgedRevisionThen + " had been acknowledged");
+        }
+        byte[] expected = null;
+        for (long at = to; at >= from && !Arrays.equals(answer, expected); at--) {
+            expected = CanonicalReply.withRevision(model.readAt(call.request, moments.get((int) at)), revision);
+        }
+        compare(call, answer, expected);
+        if (revision < call.invokedAtRevision) {
+            coverage.note(Sometimes.KEEP_ALIVE_OVERTOOK_APPLY);
+        }
     }
 
     private static void compare(Call call, byte[] answer, byte[] expected) {
