@@ -26,6 +26,8 @@ final class HealthChecks {
             "/readyz",
             List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner"));
 
+    private static final String DISK_STALL = "stele: cannot apply";
+
     private final NodeCalls node;
     private final String version;
     private final HealthCounts counts;
@@ -65,7 +67,15 @@ final class HealthChecks {
             return "stele: warming up";
         }
         return status.getErrorsList().stream()
-                .filter(error -> error.startsWith("stele: cannot commit"))
+                .filter(error -> error.startsWith("stele: cannot commit") || error.startsWith(DISK_STALL))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Why the member's state is no longer updated, or null. A member that is merely slow makes progress. */
+    private static String diskStall(StatusResponse status) {
+        return status.getErrorsList().stream()
+                .filter(error -> error.startsWith(DISK_STALL))
                 .findFirst()
                 .orElse(null);
     }
@@ -151,7 +161,14 @@ final class HealthChecks {
         private void check(String name, Consumer<String> done) {
             switch (name) {
                 case "serializable_read" ->
-                    read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
+                    status(status -> {
+                        String stall = diskStall(status);
+                        if (stall == null) { // otherwise the read might hang too
+                            read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
+                        } else {
+                            done.accept(stall);
+                        }
+                    });
                 case "linearizable_read" ->
                     status(status -> {
                         if (writeFailure(status) == null) {

@@ -4,6 +4,7 @@ import io.stele.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
+import io.stele.server.node.leadership.DiskHealth.ApplyWait;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.request.Completions;
 import io.stele.server.node.state.StateStore;
@@ -27,6 +28,8 @@ final class Applier {
     private final Crc32c crc = new Crc32c();
     private final EntryView entry = new EntryView();
     private long committedTo;
+    private ApplyWait wait = ApplyWait.NONE;
+    private long waitCountedNs;
 
     /** {@code betweenLongSteps}: keeps heartbeats going while a long entry or reply is copied. */
     Applier(
@@ -48,7 +51,20 @@ final class Applier {
         committedTo = state.machine().appliedIndex();
     }
 
+    /** What the next committed entry waited for in the last duty cycle. */
+    ApplyWait waitingFor() {
+        return wait;
+    }
+
+    private void countWait() {
+        if (wait != ApplyWait.NONE) {
+            completions.onDiskWait(Math.max(0, time.nanoTime() - waitCountedNs));
+        }
+        waitCountedNs = time.nanoTime();
+    }
+
     void onCommitted(long logIndex) {
+        countWait();
         committedTo = Math.max(committedTo, logIndex);
         completions.onCommitted(logIndex, time.nanoTime());
     }
@@ -59,6 +75,8 @@ final class Applier {
     }
 
     int doWork() {
+        countWait();
+        wait = ApplyWait.NONE;
         if (state.isFenced()) {
             return 0;
         }
@@ -73,11 +91,13 @@ final class Applier {
         long nowNs = beganNs;
         for (; next <= to && (next == from || !time.quota().isUsedUp(beganNs, nowNs)); next++) {
             if (!fetches.isReady(next)) {
+                wait = ApplyWait.READ;
                 break; // a reader thread wakes the node
             }
             long entryBeganNs = nowNs;
             log.read(next, entry);
             if (!state.isReadyFor(entry.length())) {
+                wait = ApplyWait.WRITE;
                 break;
             }
             boolean isAwaited = apply(next);

@@ -11,6 +11,7 @@ import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.diagnostics.PhaseTimes.Phase;
 import io.stele.server.node.integrity.CorruptionCheck;
 import io.stele.server.node.integrity.StateRecovery;
+import io.stele.server.node.leadership.DiskHealth;
 import io.stele.server.node.leadership.LeaderHealth;
 import io.stele.server.node.leadership.LeadershipTransfer;
 import io.stele.server.node.leadership.WarmUpPolicy;
@@ -65,6 +66,7 @@ public final class NodeAgent implements Agent {
     private final CorruptionCheck corruptionCheck;
     private final NodeConfig config;
     private final StateRecovery recovery;
+    private final DiskHealth disk;
     private final LeaderHealth health;
     private final LeadershipTransfer transfer;
     private final WarmUpPolicy warmUp;
@@ -108,7 +110,9 @@ public final class NodeAgent implements Agent {
         recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);
         traffic = new PeerTraffic(
                 sender, snapshots, receiver, corruptionCheck, recovery, handshake, provisionalPeers, owners);
-        health = new LeaderHealth(log, state, handshake, cpuClock, config.electionTimeoutNs(), nowNs);
+        disk = new DiskHealth(log, state, config.heartbeatNs(), nowNs);
+        health =
+                new LeaderHealth(log.leadership(), disk, state, handshake, cpuClock, config.electionTimeoutNs(), nowNs);
         transfer =
                 new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
         warmUp = new WarmUpPolicy(
@@ -179,6 +183,7 @@ public final class NodeAgent implements Agent {
     }
 
     private int supervise(long nowNs) {
+        disk.onCycle(applier.waitingFor(), nowNs);
         return alarms.doWork(nowNs)
                 + indexBuilder.doWork(nowNs)
                 + peers.doWork(nowNs)
@@ -238,7 +243,7 @@ public final class NodeAgent implements Agent {
     /** Once per tick, but never in the middle of an apply. */
     private int runTimers(long nowNs) {
         areTimersDue = false;
-        diagnostics.onTick(nowNs);
+        diagnostics.onTick(disk.stall(), disk.slowness(), nowNs);
         warmUp.onTick(nowNs);
         return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork() + upgrade.onTick(nowNs);
     }

@@ -3,7 +3,7 @@
 import {clock, count, duration} from './format.js';
 
 export const STAGE_COLORS = {
-  queue: '#8793a5', fsync: '#e08a00', replication: '#2f7bea', apply: '#16a37a', send: '#b85cd6',
+  queue: '#8793a5', fsync: '#e08a00', replication: '#2f7bea', disk: '#d1495b', apply: '#16a37a', send: '#b85cd6',
 };
 const REQUEST_COLORS = {reads: '#16a37a', writes: '#2f7bea', errors: '#e03e3e'};
 const WINDOW_MIN_SECONDS = 20;

@@ -111,9 +111,11 @@ public final class Diagnostics {
         phases.onCycle(nowNs);
     }
 
-    public void onTick(long nowNs) {
+    /** See {@link QuorumMonitor#onDisk} for the first two. */
+    public void onTick(String diskStall, String diskSlowness, long nowNs) {
         lastTickNs = nowNs;
         stalls.onTick(nowNs);
+        quorum.onDisk(diskStall, diskSlowness);
         quorum.onTick(nowNs);
         stats.window().onTick(nowNs);
         if (nowNs - nextPeerCheckNs >= 0) {

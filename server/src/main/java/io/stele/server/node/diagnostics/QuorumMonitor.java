@@ -11,7 +11,7 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices that writes cannot be committed, and says why, in the log and in the member's status. */
+/** Notices that writes cannot be committed or applied, and says why, in the log and in the member's status. */
 final class QuorumMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumMonitor.class);
     private static final long TIMEOUT_NS_MIN = TimeUnit.SECONDS.toNanos(3);
@@ -34,6 +34,8 @@ final class QuorumMonitor {
     private boolean hasTimedOut;
     private boolean isForwardingLost;
     private boolean isLeaderStuck;
+    private String diskStall;
+    private String diskSlowness;
     private String problem;
 
     QuorumMonitor(RaftStatus raft, Peers peers, PeerMonitor monitor, NodeConfig config, long nowNs) {
@@ -75,6 +77,12 @@ final class QuorumMonitor {
         isForwardingLost = false;
     }
 
+    /** What waits for this member's disk without progress, and in what way that disk is slow; null for nothing. */
+    void onDisk(String stall, String slowness) {
+        diskStall = stall;
+        diskSlowness = slowness;
+    }
+
     void onPause(long pauseNs) {
         healthyNs += problem == null ? pauseNs : 0;
     }
@@ -90,19 +98,25 @@ final class QuorumMonitor {
         isForwardingLost &= isFollowing() && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
         boolean commits =
                 hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut && !isLeaderStuck);
-        if (commits && !isForwardingLost && !lacksStreamsToLeader()) {
+        if (diskStall != null) {
+            report("cannot apply: " + diskStall + "; check this member's disk", nowNs);
+        } else if (commits && !isForwardingLost && !lacksStreamsToLeader()) {
             if (problem != null) {
-                LOG.info("no write is waiting for a quorum any more; the commit index is {}", commitIndex);
+                LOG.info("writes are committed and applied again; the commit index is {}", commitIndex);
             }
             problem = null;
             healthyNs = nowNs;
-        } else if (hasTimedOut || nowNs - healthyNs >= timeoutNs) {
-            boolean isNew = problem == null;
-            problem = "cannot commit: " + (commits || lacksStreamsToLeader() ? forwardingReason() : reason(nowNs));
-            if (isNew || nowNs - reportedNs >= REPEAT_NS) {
-                reportedNs = nowNs;
-                LOG.warn("{}", problem);
-            }
+        } else if (hasTimedOut || problem != null || nowNs - healthyNs >= timeoutNs) {
+            report("cannot commit: " + (commits || lacksStreamsToLeader() ? forwardingReason() : reason(nowNs)), nowNs);
+        }
+    }
+
+    private void report(String text, long nowNs) {
+        boolean isNew = problem == null;
+        problem = text;
+        if (isNew || nowNs - reportedNs >= REPEAT_NS) {
+            reportedNs = nowNs;
+            LOG.warn("{}", problem);
         }
     }
 
@@ -116,7 +130,10 @@ final class QuorumMonitor {
 
     private String forwardingReason() {
         return "this member hears leader " + peers.describe(raft.leaderId())
-                + " but cannot forward writes to it; check UDP traffic between the peer ports";
+                + (lacksStreamsToLeader()
+                        ? " but cannot forward writes to it; check"
+                        : " but cannot forward writes to it, or gets no replies in time; check the leader's log, and")
+                + " UDP traffic between the peer ports";
     }
 
     private String reason(long nowNs) {
@@ -127,6 +144,12 @@ final class QuorumMonitor {
         List<String> unreachable = describe(voters, id -> !monitor.isActive(id, nowNs));
         int reachable = voters.length - unreachable.size();
         int quorum = voters.length / 2 + 1;
+        if (raft.isLeader() && commitIndex >= raft.lastIndex()) {
+            return "a quorum has every entry, but writes time out on this leader"
+                    + (diskSlowness == null
+                            ? "; see its slow requests"
+                            : ", whose " + diskSlowness + "; check this member's disk");
+        }
         if (raft.isLeader()) {
             return "entry " + (commitIndex + 1) + " is not durable on a quorum; waiting for "
                     + String.join(", ", describe(voters, id -> raft.matchIndex(id) <= commitIndex))

@@ -56,7 +56,8 @@ final class SlowRequestLog {
 
     /** Failures have a rate limit of their own, so that a timeout is not hidden by requests that were merely slow. */
     void onCompleted(Envelope request, ErrorCode outcome, PeerConnections connections, long nowNs) {
-        if (request.totalNs() <= requestNsMax && request.stageNs(Stage.APPLY) <= applyNsMax) {
+        if (request.totalNs() <= requestNsMax
+                && request.stageNs(Stage.DISK) + request.stageNs(Stage.APPLY) <= applyNsMax) {
             return;
         }
         slowRequestCount++;

@@ -262,6 +262,12 @@ public final class Envelope {
         stage = next;
     }
 
+    /** Counts time of the current stage as that of another one. */
+    public void reassign(Stage to, long durationNs) {
+        stageNs[to.index()] += durationNs;
+        stageBeganNs += durationNs;
+    }
+
     public long stageNs(Stage of) {
         return stageNs[of.index()];
     }

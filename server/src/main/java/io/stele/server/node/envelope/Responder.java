@@ -105,7 +105,7 @@ public final class Responder {
             reply.timings(
                     request.stageNs(Stage.QUEUE),
                     request.stageNs(Stage.FSYNC) + request.stageNs(Stage.REPLICATION),
-                    request.stageNs(Stage.APPLY),
+                    request.stageNs(Stage.DISK) + request.stageNs(Stage.APPLY),
                     request.stageNs(Stage.SEND));
         }
         sendReply(request.connectionId());

@@ -8,6 +8,8 @@ public enum Stage {
     FSYNC,
     /** For other members: a quorum's fsync, a read index, or the leader's reply to a forwarded request. */
     REPLICATION,
+    /** For reads of uncached data, or for room in the page file: its own, or those of earlier entries. */
+    DISK,
     /** For earlier entries to be applied, and for its own execution. */
     APPLY,
     /** For the client to read earlier replies, or the further parts of a long one. */

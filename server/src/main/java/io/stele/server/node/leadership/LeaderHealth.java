@@ -2,8 +2,8 @@ package io.stele.server.node.leadership;
 
 import io.stele.consensus.ElectionPriority;
 import io.stele.consensus.Leadership;
-import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.IncarnationHandshake;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
@@ -13,21 +13,17 @@ import org.agrona.concurrent.NanoClock;
  * everything with the node's clocks, so the simulator sees the same.
  *
  * <pre>
- *   fsync    the wait for the durable index to advance while the log is ahead of it
- *   slow     an fsync has exceeded {@link #FSYNC_SLOW_NS}, and no faster one has followed, for {@link #SLOW_FOR_NS}
- *   paused   the node's thread did not run for half an election timeout, {@link #STALLS_MAX} times in a while
+ *   slow      see {@link DiskHealth}: low priority, and a leader transfers to a healthy member
+ *   paused    the node's thread did not run for half an election timeout, three times in 30 s: likewise
+ *   overdue   a write has waited 3 s for the disk: a leader transfers at once, to any member that is not behind
+ *   behind    it has waited half as long. So when all disks hang together, the leader stays, and still renews leases
  * </pre>
  *
- * <p>A pause of the whole process does not count against the disk, and a long duty cycle is not a pause.
+ * <p>A long duty cycle is not a pause.
  */
 public final class LeaderHealth {
-    static final long FSYNC_SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    static final long SLOW_FOR_NS = TimeUnit.SECONDS.toNanos(3);
     static final int STALLS_MAX = 3;
     static final long STALLS_WITHIN_NS = TimeUnit.SECONDS.toNanos(30);
-
-    /** An idle disk stops counting as slow after this time. */
-    private static final long CALM_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** Pauses soon after start-up are ignored: they come from class loading and compilation. */
     static final long WARM_UP_NS = TimeUnit.SECONDS.toNanos(15);
@@ -35,10 +31,9 @@ public final class LeaderHealth {
     /** Long entries stall every member alike, and so do the replies and watch events that follow them. */
     private static final long AFTER_LONG_ENTRY_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long NEVER = Long.MIN_VALUE;
 
-    private final ReplicatedLog log;
+    private final DiskHealth disk;
     private final StateView state;
     private final Leadership raft;
     private final IncarnationHandshake handshake;
@@ -48,30 +43,26 @@ public final class LeaderHealth {
     private long stallsCountFromNs;
     private int stallCount;
     private long lastNs = NEVER;
-    private long waitingSinceNs = NEVER;
-    private long slowSinceNs = NEVER;
-    private long lastSlowNs = NEVER;
-    private long lastDurable;
     private long ledNs;
     private volatile boolean isStopping;
     private boolean isWarmingUp;
 
     public LeaderHealth(
-            ReplicatedLog log,
+            Leadership raft,
+            DiskHealth disk,
             StateView state,
             IncarnationHandshake handshake,
             NanoClock cpuClock,
             long electionTimeoutNs,
             long nowNs) {
-        this.log = log;
+        this.disk = disk;
         this.state = state;
-        raft = log.leadership();
+        this.raft = raft;
         this.handshake = handshake;
         pauses = new PauseDetector(cpuClock, electionTimeoutNs / 2);
         leaderlessMaxNs = 3 * electionTimeoutNs;
         stallsCountFromNs = nowNs + WARM_UP_NS;
         ledNs = nowNs;
-        lastDurable = log.fsyncMark();
     }
 
     /** Called in every duty cycle, and whenever a long apply yields to heartbeats. */
@@ -81,7 +72,6 @@ public final class LeaderHealth {
             onCycle(nowNs, nowNs - lastNs);
         }
         lastNs = nowNs;
-        watchFsyncs(nowNs);
         raft.electionPriority(electionPriority(nowNs));
         return 0;
     }
@@ -112,53 +102,30 @@ public final class LeaderHealth {
             // It may be the only reachable member with a complete log; it then leads until another catches up.
             return nowNs - ledNs < leaderlessMaxNs ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
         }
+        if (disk.waitNs() >= DiskWait.LIMIT_NS / 2) {
+            // It is no successor for a live leader, but does not delay the election after a dead one.
+            boolean hearsLeader = raft.leaderId() != 0 && raft.leaderSilentTicks() < 2 * NodeConfig.TICKS_PER_HEARTBEAT;
+            return hearsLeader ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
+        }
         return reason() == null && !isWarmingUp ? ElectionPriority.NORMAL : ElectionPriority.LOW;
     }
 
     private void onCycle(long nowNs, long gapNs) {
-        if (gapNs >= PAUSE_NS) {
-            waitingSinceNs = later(waitingSinceNs, gapNs);
-            slowSinceNs = later(slowSinceNs, gapNs);
-        }
         if (pauses.wasPaused(gapNs, nowNs) && nowNs - stallsCountFromNs >= 0) {
             stalls[stallCount++ % STALLS_MAX] = nowNs;
         }
     }
 
-    private static long later(long timeNs, long byNs) {
-        return timeNs == NEVER ? NEVER : timeNs + byNs;
-    }
-
-    private void watchFsyncs(long nowNs) {
-        long durable = log.fsyncMark();
-        boolean isBehind = log.isFsyncPending();
-        if (durable != lastDurable) {
-            lastDurable = durable;
-            if (waitingSinceNs != NEVER && nowNs - waitingSinceNs < FSYNC_SLOW_NS) {
-                slowSinceNs = NEVER;
-            }
-            waitingSinceNs = NEVER;
-        }
-        if (!isBehind) {
-            waitingSinceNs = NEVER;
-            if (slowSinceNs != NEVER && nowNs - lastSlowNs >= CALM_NS) {
-                slowSinceNs = NEVER;
-            }
-            return;
-        }
-        if (waitingSinceNs == NEVER) {
-            waitingSinceNs = nowNs;
-        }
-        if (nowNs - waitingSinceNs >= FSYNC_SLOW_NS) {
-            slowSinceNs = slowSinceNs == NEVER ? waitingSinceNs : slowSinceNs;
-            lastSlowNs = nowNs;
-        }
+    /** Whether writes wait so long for this member's disk that any other member should lead. */
+    boolean isOverdue() {
+        return disk.waitNs() >= DiskWait.LIMIT_NS;
     }
 
     /** Why this member should not lead; null if it is healthy. */
     String reason() {
-        if (slowSinceNs != NEVER && lastSlowNs - slowSinceNs >= SLOW_FOR_NS) {
-            return "the leader's WAL fsyncs have taken over 500 ms for 3 s";
+        String slowness = disk.slowness();
+        if (slowness != null) {
+            return "the leader's " + slowness;
         }
         if (stallCount >= STALLS_MAX && lastNs - stalls[stallCount % STALLS_MAX] <= STALLS_WITHIN_NS) {
             return "the leader's process paused 3 times in 30 s";

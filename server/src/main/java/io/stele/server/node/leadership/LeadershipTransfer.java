@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
  * Transfers leadership when the leader is about to stop, is too slow, or is fenced, so that clients wait neither for an
  * election nor for a slow leader.
  *
- * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members.
+ * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members. A
+ * leader whose disk holds a write up for 3 s skips that backoff: members in the same state are not eligible.
  *
  * <p>No request fails in a planned transfer. The leader does this:
  *
@@ -70,6 +71,7 @@ public final class LeadershipTransfer {
         lingerNs = config.heartbeatNs();
         lingerUntilNs = nowNs;
         nextNs = nowNs;
+        handedOverNs = nowNs;
     }
 
     /** Any thread. */
@@ -139,11 +141,12 @@ public final class LeadershipTransfer {
 
     private int transferIfUnhealthy(long nowNs) {
         String reason = health.reason();
-        if (reason == null || nowNs - nextNs < 0) {
+        boolean isUrgent = health.isOverdue();
+        if (reason == null || nowNs - (isUrgent ? handedOverNs + timeoutNs : nextNs) < 0) {
             return 0;
         }
         long successor = successor();
-        if (successor == 0 || !raft.hasNormalPriority(successor)) {
+        if (successor == 0 || !(isUrgent || raft.hasNormalPriority(successor))) {
             nextNs = nowNs + RETRY_NS;
             return 0;
         }

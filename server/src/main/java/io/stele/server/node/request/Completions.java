@@ -41,6 +41,11 @@ public final class Completions {
         pending.onCommitted(logIndex, nowNs);
     }
 
+    /** The next committed entry has waited this long for the disk, and with it all later ones. */
+    public void onDiskWait(long durationNs) {
+        pending.onDiskWait(durationNs);
+    }
+
     /** Returns the encoder for the entry's reply, or null if no client of this member waits for it. */
     public ReplyEncoder beforeApply(long logIndex, long term) {
         while (pending.isOvertaken(logIndex, term)) {

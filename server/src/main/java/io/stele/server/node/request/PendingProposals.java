@@ -11,6 +11,11 @@ final class PendingProposals {
     private final long[] terms;
     private final long[] proposedNs;
     private final Envelope[] requests;
+
+    /** How long the apply has waited for the disk in all, and what that was when each proposal was committed. */
+    private long diskWaitNs;
+
+    private final long[] diskWaitAtCommitNs;
     private long head;
     private long tail;
 
@@ -27,6 +32,7 @@ final class PendingProposals {
         terms = new long[length];
         proposedNs = new long[length];
         requests = new Envelope[length];
+        diskWaitAtCommitNs = new long[length];
     }
 
     int count() {
@@ -58,6 +64,11 @@ final class PendingProposals {
 
     void onCommitted(long logIndex, long nowNs) {
         firstUncommitted = advance(firstUncommitted, logIndex, Stage.APPLY, nowNs);
+    }
+
+    /** All committed proposals have waited this long for the disk. */
+    void onDiskWait(long durationNs) {
+        diskWaitNs += durationNs;
     }
 
     /** Whether the oldest proposal is exactly this entry. */
@@ -101,6 +112,7 @@ final class PendingProposals {
     private long advance(long from, long logIndex, Stage stage, long nowNs) {
         long position = Math.max(from, head);
         while (position < tail && logIndices[slot(position)] <= logIndex) {
+            diskWaitAtCommitNs[slot(position)] = diskWaitNs;
             requests[slot(position++)].enter(stage, nowNs);
         }
         return position;
@@ -109,6 +121,9 @@ final class PendingProposals {
     private Envelope take(long position) {
         Envelope request = requests[slot(position)];
         requests[slot(position)] = null;
+        if (request.stage() == Stage.APPLY) {
+            request.reassign(Stage.DISK, diskWaitNs - diskWaitAtCommitNs[slot(position)]);
+        }
         return request;
     }
 

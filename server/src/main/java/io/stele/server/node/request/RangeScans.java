@@ -162,8 +162,10 @@ final class RangeScans {
         }
         probedNs = clock.nanoTime();
         if (cold.park(read)) {
+            request.enter(Stage.DISK, probedNs);
             FairShare.settle(request); // it takes none of the node's time while it waits
         } else {
+            read.fetch.cancel();
             responder.fail(request, ApiError.TOO_MANY_REQUESTS);
         }
         return false;
@@ -179,6 +181,7 @@ final class RangeScans {
             }
             workCount++;
             if (hasCapacity(read.request.connectionId())) {
+                read.request.enter(Stage.APPLY, nowNs);
                 resume(read.request, read, nowNs);
             } else {
                 defer(read.request, Stage.SEND, nowNs);

@@ -242,7 +242,7 @@ final class DiagnosticsTest {
                 .results()
                 .mapToDouble(match -> Double.parseDouble(match.group(1)))
                 .toArray();
-        assertEquals(6, times.length, line);
+        assertEquals(7, times.length, line);
         assertEquals(times[0], Arrays.stream(times).skip(1).sum(), 0.5, line);
         return line;
     }

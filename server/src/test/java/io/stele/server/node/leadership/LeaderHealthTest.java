@@ -26,7 +26,7 @@ final class LeaderHealthTest {
         write(slow, 10_000);
         assertNotSame(slow, cluster.leader());
         assertEquals(1, slow.node.nodeAgent().transferCount());
-        assertTrue(cluster.nowNs - beganNs >= LeaderHealth.SLOW_FOR_NS);
+        assertTrue(cluster.nowNs - beganNs >= DiskWait.LIMIT_NS);
         assertEquals("ok", cluster.leader().putNow("b", "1"));
     }
 

@@ -17,12 +17,17 @@ import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PermissionType;
+import io.stele.transport.codec.StatusReplyDecoder;
+import io.stele.transport.codec.StatusRequestEncoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +136,52 @@ final class ColdReadsTest {
         assertFalse(reads.isEmpty());
         endReadsUntil(() -> leader.node.machine().appliedIndex() > applied);
         assertEquals("ok", leader.answer());
+    }
+
+    @Test
+    void shouldReportAHangingReadAndTransferLeadership() {
+        evict(leader);
+        leader.put(1, "key5", "new");
+        cluster.rounds(2500);
+        assertTrue(leader.isLeader());
+        assertEquals("", statusErrors());
+        cluster.rounds(1000);
+        assertFalse(leader.isLeader());
+        assertTrue(
+                statusErrors().matches("stele: cannot apply: entry \\d+ has waited 3 s for a read of the page file;.*"),
+                statusErrors());
+        assertEquals("ok", cluster.leader().putNow("other", "1"));
+
+        endReadsUntil(() -> statusErrors().isEmpty());
+        assertEquals("ok", leader.answer());
+    }
+
+    @Test
+    void shouldDropTheDiskReadsOfAClientThatHasLeft() {
+        evict(leader);
+        SimClient client = send(Caller.ANONYMOUS, AuthRequests.of(Request.get("key5")));
+        cluster.until("parked", () -> parkedCount() == 1);
+        client.cut();
+        cluster.until("forgotten", () -> parkedCount() == 0);
+        reads.poll().run();
+        cluster.rounds(5);
+        assertTrue(reads.isEmpty() && !leader.node.store().pageCache().isReading());
+    }
+
+    private String statusErrors() {
+        ExpandableArrayBuffer request = new ExpandableArrayBuffer();
+        int length = new StatusRequestEncoder()
+                .wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
+                .correlationId(1)
+                .limit();
+        SimClient client = send(Caller.ANONYMOUS, new UnsafeBuffer(request, 0, length));
+        cluster.round();
+        StatusReplyDecoder reply = new StatusReplyDecoder()
+                .wrapAndApplyHeader(new UnsafeBuffer(client.receive()), 0, new MessageHeaderDecoder());
+        reply.skipServerVersion();
+        reply.skipStorageVersion();
+        client.cut();
+        return reply.errors();
     }
 
     @Test

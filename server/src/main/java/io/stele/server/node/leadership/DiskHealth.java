@@ -1,0 +1,127 @@
+package io.stele.server.node.leadership;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.state.StateStore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Watches every place where a write waits for this member's disk while the node's thread keeps running: before the
+ * append, for the fsync, and before the apply. Heartbeats continue during those waits, so Raft cannot notice them.
+ *
+ * <p>Time in which the node's thread worked or was paused does not count against the disk.
+ */
+public final class DiskHealth {
+    /** A longer gap between two duty cycles is a pause of the process, or a long apply. */
+    private static final long GAP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** What the next committed entry needs from the page file. */
+    public enum ApplyWait {
+        NONE,
+        READ,
+        WRITE
+    }
+
+    private final ReplicatedLog log;
+    private final RaftStatus raft;
+    private final StateStore state;
+    private final long gapNsMax;
+    private final DiskWait append = new DiskWait();
+    private final DiskWait fsync = new DiskWait();
+    private final DiskWait apply = new DiskWait();
+
+    private long lastNs;
+    private double checkpointProgress;
+    private long fsyncMark;
+    private long appliedIndex;
+    private ApplyWait applyWait = ApplyWait.NONE;
+
+    /** The commit index when the apply's current round began. */
+    private long roundIndex;
+
+    public DiskHealth(ReplicatedLog log, StateStore state, long heartbeatNs, long nowNs) {
+        this.log = log;
+        raft = log.status();
+        this.state = state;
+        gapNsMax = Math.max(GAP_NS_MAX, heartbeatNs);
+        lastNs = nowNs;
+        fsyncMark = log.fsyncMark();
+    }
+
+    /** Call after the apply of each duty cycle, so that the time until the next one counts in the right state. */
+    public void onCycle(ApplyWait wait, long nowNs) {
+        applyWait = wait;
+        long elapsedNs = nowNs - lastNs < gapNsMax ? nowNs - lastNs : 0;
+        lastNs = nowNs;
+        watchAppend(elapsedNs);
+        watchFsync(elapsedNs);
+        watchApply(elapsedNs);
+    }
+
+    /** Only a leader delays entries, for a WAL segment or for the next step of a checkpoint. */
+    private void watchAppend(long elapsedNs) {
+        append.onElapsed(elapsedNs);
+        double progress = state.checkpointProgress();
+        boolean awaitsSegment = log.awaitsSegment();
+        if (!raft.isLeader() || (!awaitsSegment && (progress != checkpointProgress || progress >= 1))) {
+            append.onRoundEnded();
+        }
+        checkpointProgress = progress;
+        append.waiting(raft.isLeader() && (awaitsSegment || log.isAheadOfCheckpoint()));
+    }
+
+    private void watchFsync(long elapsedNs) {
+        fsync.onElapsed(elapsedNs);
+        if (log.fsyncMark() != fsyncMark || !log.isFsyncPending()) {
+            fsyncMark = log.fsyncMark();
+            fsync.onRoundEnded();
+        }
+        fsync.waiting(log.isFsyncPending());
+    }
+
+    private void watchApply(long elapsedNs) {
+        apply.onElapsed(elapsedNs);
+        if (state.machine().appliedIndex() != appliedIndex) {
+            appliedIndex = state.machine().appliedIndex();
+            apply.onProgress();
+        }
+        if (appliedIndex >= roundIndex || state.isFenced()) {
+            roundIndex = raft.commitIndex();
+            apply.onRoundEnded();
+        }
+        apply.waiting(applyWait != ApplyWait.NONE);
+    }
+
+    /** How long the oldest write that still needs this member's disk has waited for it, at least. */
+    long waitNs() {
+        return Math.max(append.roundNs(), Math.max(fsync.roundNs(), apply.roundNs()));
+    }
+
+    /** In what way the disk has been slow for 3 s; null if it has not. */
+    public String slowness() {
+        if (fsync.isSlow()) {
+            return "WAL fsyncs have taken over 500 ms for 3 s";
+        }
+        if (apply.isSlow()) {
+            return "committed entries have waited over 500 ms for reads or writes of the page file for 3 s";
+        }
+        return append.isSlow() ? "new entries have waited over 500 ms for a WAL segment or a checkpoint for 3 s" : null;
+    }
+
+    /** What has waited for the disk for 3 s or more without any progress; null if nothing has. */
+    public String stall() {
+        if (fsync.isStalled()) {
+            return "entry " + (raft.durableIndex() + 1) + " has waited " + fsync.stalledSeconds()
+                    + " s for a WAL fsync";
+        }
+        if (apply.isStalled()) {
+            return "entry " + (appliedIndex + 1) + " has waited " + apply.stalledSeconds() + " s for a "
+                    + (applyWait == ApplyWait.READ ? "read of" : "write to") + " the page file";
+        }
+        if (append.isStalled()) {
+            return "new entries have waited " + append.stalledSeconds() + " s for "
+                    + (log.awaitsSegment() ? "a WAL segment" : "a checkpoint");
+        }
+        return null;
+    }
+}

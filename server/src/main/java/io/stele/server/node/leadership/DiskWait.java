@@ -1,0 +1,86 @@
+package io.stele.server.node.leadership;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How long one step on a write's path waits for this member's disk. The step works in rounds, such as one fsync, or
+ * applying what was committed when the round began.
+ *
+ * <pre>
+ *   slow      rounds have each waited 500 ms or more for 3 s, and no faster one has followed
+ *   stalled   the step has waited 3 s without any progress
+ * </pre>
+ */
+final class DiskWait {
+    static final long ROUND_SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    /** An idle disk stops counting as slow after this time. */
+    private static final long CALM_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private boolean isWaiting;
+    private long roundNs;
+    private long sinceProgressNs;
+
+    /** Since the first of the consecutive slow rounds began to wait, and since the last of them did so; or 0. */
+    private long sinceFirstSlowNs;
+
+    private long sinceLastSlowNs;
+
+    /** Time has passed in the state that was set last. */
+    void onElapsed(long elapsedNs) {
+        if (sinceFirstSlowNs > 0) {
+            sinceFirstSlowNs += elapsedNs;
+            sinceLastSlowNs += elapsedNs;
+        }
+        if (isWaiting) {
+            roundNs += elapsedNs;
+            sinceProgressNs += elapsedNs;
+            if (roundNs >= ROUND_SLOW_NS) {
+                sinceFirstSlowNs = Math.max(sinceFirstSlowNs, roundNs);
+                sinceLastSlowNs = 0;
+            }
+        } else if (sinceLastSlowNs >= CALM_NS) {
+            forgetSlowRounds();
+        }
+    }
+
+    void waiting(boolean value) {
+        isWaiting = value;
+    }
+
+    void onProgress() {
+        sinceProgressNs = 0;
+    }
+
+    /** A round that did not wait at all says nothing about the disk. */
+    void onRoundEnded() {
+        if (roundNs > 0 && roundNs < ROUND_SLOW_NS) {
+            forgetSlowRounds();
+        }
+        roundNs = 0;
+        sinceProgressNs = 0;
+    }
+
+    private void forgetSlowRounds() {
+        sinceFirstSlowNs = 0;
+        sinceLastSlowNs = 0;
+    }
+
+    boolean isSlow() {
+        return sinceFirstSlowNs - sinceLastSlowNs >= LIMIT_NS;
+    }
+
+    /** How long the current round has waited. */
+    long roundNs() {
+        return roundNs;
+    }
+
+    boolean isStalled() {
+        return isWaiting && sinceProgressNs >= LIMIT_NS;
+    }
+
+    long stalledSeconds() {
+        return TimeUnit.NANOSECONDS.toSeconds(sinceProgressNs);
+    }
+}
