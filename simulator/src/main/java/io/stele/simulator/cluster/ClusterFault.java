@@ -18,8 +18,10 @@ enum ClusterFault {
     ERROR_AT_CALL(2),
     /** A disk is full for a while. */
     FULL_DISK(2),
-    /** The fsyncs of one disk hang for a while. */
+    /** All calls to one disk hang for a while. */
     DISK_STALL(3),
+    /** Some kinds of calls to one disk, often the leader's, are slow or hang for up to 12 s. */
+    SLOW_DISK(6),
     /** A process is killed or loses power, and its disk is corrupted before the restart. */
     ROT(8),
     /** A process is killed or loses power, and restarts with an empty disk. */

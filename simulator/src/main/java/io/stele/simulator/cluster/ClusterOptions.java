@@ -64,6 +64,9 @@ final class ClusterOptions {
     /** From this seed on three clusters in four have a cold page cache. */
     static final long COLD_SEEDS_FROM = 5_000_000_000_000L;
 
+    /** From this seed on, half of the clusters have disks whose reads, writes or syncs are slow or hang. */
+    static final long SLOW_DISK_SEEDS_FROM = 6_000_000_000_000L;
+
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String EXACTLY_ONCE_KEYS = "~once/";
 
@@ -187,7 +190,7 @@ final class ClusterOptions {
             lengthenValues();
         }
         for (ClusterFault fault : ClusterFault.values()) {
-            if (fault != ClusterFault.ROT && fault != ClusterFault.LOST_DISK) {
+            if (fault != ClusterFault.ROT && fault != ClusterFault.LOST_DISK && fault != ClusterFault.SLOW_DISK) {
                 faultWeights.put(fault, random.nextBoolean() ? fault.weight : 0);
             }
         }
@@ -197,6 +200,9 @@ final class ClusterOptions {
         faultWeights.put(ClusterFault.ROT, rotMax > 0 ? ClusterFault.ROT.weight : 0);
         boolean losesDisks = prng.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && prng.seed() >= LOST_DISK_SEEDS_FROM;
         faultWeights.put(ClusterFault.LOST_DISK, rotMax > 0 && losesDisks ? ClusterFault.LOST_DISK.weight : 0);
+        boolean hasSlowDisks =
+                prng.stream(Decision.OPTIONS, 40, 0).nextBoolean() && prng.seed() >= SLOW_DISK_SEEDS_FROM;
+        faultWeights.put(ClusterFault.SLOW_DISK, hasSlowDisks ? ClusterFault.SLOW_DISK.weight : 0);
         faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
         hasLevels = prng.seed() >= LEVEL_SEEDS_FROM;
         SplittableRandom levels = prng.stream(Decision.OPTIONS, 22, 0);

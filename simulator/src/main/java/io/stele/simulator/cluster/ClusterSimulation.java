@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class ClusterSimulation {
     /** Seeds from here on have the newest faults. */
-    public static final long FIRST_SEED = ClusterOptions.COLD_SEEDS_FROM;
+    public static final long FIRST_SEED = ClusterOptions.SLOW_DISK_SEEDS_FROM;
 
     /** Seeds from here on use every feature that clients see. */
     public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;

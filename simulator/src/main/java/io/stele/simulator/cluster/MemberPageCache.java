@@ -75,6 +75,11 @@ final class MemberPageCache {
         authRevision = now.auth().revision();
     }
 
+    /** The disk's delay has ended early. */
+    void resume() {
+        world.scheduler.sooner(readSlot, world.time.nanoTime());
+    }
+
     private void evict() {
         if (!member.isUp() || world.isFaultPhaseOver) {
             return;
@@ -100,11 +105,16 @@ final class MemberPageCache {
         if (!member.isUp() || reads.isEmpty()) {
             return;
         }
-        if (member.isStalled() || isHeldForSnapshot()) {
+        if (isHeldForSnapshot()) {
             world.scheduler.set(readSlot, nowNs + HOLD_NS);
             return;
         }
         while (!reads.isEmpty() && reads.peek().dueNs <= nowNs) {
+            long endNs = member.delay.endOfCallNs(DiskDelay.Calls.READS, nowNs); // a slow disk serves one at a time
+            if (endNs > nowNs) {
+                world.scheduler.set(readSlot, endNs);
+                return;
+            }
             reads.poll().task.run();
             member.wake(nowNs);
         }

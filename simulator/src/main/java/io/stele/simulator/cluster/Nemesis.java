@@ -1,14 +1,20 @@
 package io.stele.simulator.cluster;
 
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
+import io.stele.simulator.cluster.DiskDelay.Calls;
 import io.stele.storage.file.sim.DiskFault;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** Injects random faults, restarts stopped processes and heals partitions. */
@@ -17,6 +23,7 @@ final class Nemesis {
         DiskFault.CRASH_BEFORE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_AFTER
     };
     private static final int CALLS_MAX = 2_000;
+    private static final long SLOW_DISK_NS_MAX = 12 * SECOND_NS;
 
     private final ClusterWorld world;
     private final SplittableRandom random;
@@ -88,6 +95,7 @@ final class Nemesis {
             case KILL -> any.kill();
             case CLEAN_STOP -> any.close();
             case CRASH_AT_CALL, ERROR_AT_CALL, FULL_DISK, DISK_STALL -> injectDiskFault(fault, any);
+            case SLOW_DISK -> slowDown(random.nextBoolean() ? leaderOrAny : any);
             case PAUSE -> pause(any);
             case PAUSE_LEADER -> pause(leaderOrAny);
             default -> injectNetworkFault(fault, any, leaderOrAny);
@@ -107,9 +115,17 @@ final class Nemesis {
             default -> {
                 world.log(member + ": disk stalls");
                 world.coverage.note(Sometimes.DISK_STALLED);
-                member.stall(untilNs());
+                member.delay.begin(EnumSet.allOf(Calls.class), DiskDelay.HANG_NS, untilNs());
             }
         }
+    }
+
+    private void slowDown(SimMember member) {
+        List<Calls> kinds = List.of(Calls.values());
+        Set<Calls> calls = EnumSet.of(kinds.get(random.nextInt(kinds.size())), kinds.get(random.nextInt(kinds.size())));
+        long callNs = random.nextBoolean() ? DiskDelay.HANG_NS : Prng.logUniform(random, 10 * MS_NS, 2 * SECOND_NS);
+        member.delay.begin(calls, callNs, world.time.nanoTime() + random.nextLong(SLOW_DISK_NS_MAX));
+        world.log(member + ": " + member.delay);
     }
 
     /** Whether enough members would stay intact to repair this one. */

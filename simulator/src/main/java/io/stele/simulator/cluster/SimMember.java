@@ -16,6 +16,7 @@ import io.stele.simulator.Ports;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.DiskCheck;
+import io.stele.simulator.cluster.DiskDelay.Calls;
 import io.stele.simulator.cluster.check.DurabilityCheck;
 import io.stele.simulator.cluster.check.LogTracker;
 import io.stele.simulator.workload.Identity;
@@ -46,6 +47,7 @@ public final class SimMember {
     public final SimDisk disk = new SimDisk();
     public final LogTracker log = new LogTracker();
     final MemberRot rot;
+    final DiskDelay delay = new DiskDelay();
 
     /** Null if the members do not back up. */
     final MemberBackup backup;
@@ -60,7 +62,7 @@ public final class SimMember {
     private final int writerSlot;
     private final SplittableRandom random;
     /** Null if all pages stay cached. */
-    private final MemberPageCache pageCache;
+    private MemberPageCache pageCache;
 
     DiskFaultInjector diskFaults;
     private Node node;
@@ -71,7 +73,6 @@ public final class SimMember {
     private long memberId;
     private long idleNs;
     private long pausedUntilNs;
-    private long stalledUntilNs;
     private long appendedPosition;
     private long applied;
     private StateMachine machineSeen;
@@ -184,7 +185,7 @@ public final class SimMember {
         long driftPpm = driftMax == 0 ? 0 : clocks.nextLong(2 * driftMax + 1) - driftMax;
         clock = new MemberClock(world.time, 1 + clocks.nextLong(1L << 40), driftPpm);
         idleNs = world.options.heartbeatMs * MS_NS / 5;
-        stalledUntilNs = 0;
+        delay.end();
         pausedUntilNs = 0;
         lastTurnNs = nowNs;
         sleptNs = 0;
@@ -267,20 +268,24 @@ public final class SimMember {
         pausedUntilNs = untilNs;
     }
 
-    void stall(long untilNs) {
-        stalledUntilNs = untilNs;
+    /** Lets uncached data be read outside the node's thread, in a seed that has no cold page cache. Before a boot. */
+    void useReaderThreads() {
+        pageCache = pageCache == null ? new MemberPageCache(world, this) : pageCache;
     }
 
     /** Ends a pause or a disk stall early. */
     void resume() {
         pausedUntilNs = 0;
-        stalledUntilNs = 0;
+        delay.end();
         if (isUp()) {
             long nowNs = world.time.nanoTime();
             world.scheduler.sooner(nodeSlot, nowNs);
             world.scheduler.sooner(syncSlot, nowNs);
             world.scheduler.sooner(checkpointSlot, nowNs);
             world.scheduler.sooner(writerSlot, nowNs);
+            if (pageCache != null) {
+                pageCache.resume();
+            }
         }
     }
 
@@ -313,6 +318,10 @@ public final class SimMember {
             return true;
         }
         return false;
+    }
+
+    private boolean isLate(int process, Calls calls) {
+        return isLate(process, pausedUntilNs) || isLate(process, delay.endOfCallNs(calls, world.time.nanoTime()));
     }
 
     private void stepNodeAgent() {
@@ -379,7 +388,7 @@ public final class SimMember {
     }
 
     boolean isStalled() {
-        return stalledUntilNs > world.time.nanoTime();
+        return delay.isActive(world.time.nanoTime());
     }
 
     boolean isPaused() {
@@ -412,7 +421,7 @@ public final class SimMember {
     }
 
     private void stepSyncAgent() {
-        if (!isUp() || isLate(syncSlot, Math.max(pausedUntilNs, stalledUntilNs))) {
+        if (!isUp() || isLate(syncSlot, Calls.WAL_SYNCS)) {
             return;
         }
         if (node.syncAgent().doWork() > 0) {
@@ -421,7 +430,7 @@ public final class SimMember {
     }
 
     private void stepCheckpointAgent() {
-        if (!isUp() || isLate(checkpointSlot, Math.max(pausedUntilNs, stalledUntilNs))) {
+        if (!isUp() || isLate(checkpointSlot, Calls.CHECKPOINTS)) {
             return;
         }
         int work = node.spaceAgent().doWork() + node.checkpointAgent().doWork();
@@ -441,7 +450,7 @@ public final class SimMember {
     }
 
     private void stepWriterAgent() {
-        if (!isUp() || isLate(writerSlot, Math.max(pausedUntilNs, stalledUntilNs))) {
+        if (!isUp() || isLate(writerSlot, Calls.VALUE_WRITES)) {
             return;
         }
         if (node.writerAgent().doWork() > 0) {

@@ -14,7 +14,7 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
     static final byte[] NO_BYTES = new byte[0];
 
     /** Bits of a put's options, in the order of the schema. */
-    static final int PREVIOUS = 1;
+    public static final int PREVIOUS = 1;
 
     static final int IGNORE_VALUE = 2;
     static final int IGNORE_LEASE = 4;
