@@ -15,7 +15,8 @@ import org.agrona.collections.IntHashSet;
  * the bytes. A block is read once for all that wait for it, and neighbours are read together. The copies of an
  * {@link ExtentBatch} share the same threads.
  *
- * <p>The log's reads go first, and some threads are kept free for them. The others take turns: see {@link ReadOrder}.
+ * <p>The log's reads go first, and some threads are kept free for them. A disk serves the reads that it has been given in
+ * its own order, so while the log reads, only a few others are started. Those take turns: see {@link ReadOrder}.
  */
 final class ReadQueue {
     /** The threads that only the log may use, and equally those that it must leave to the others. */
@@ -49,6 +50,9 @@ final class ReadQueue {
     private int logRunningCount;
     private int otherRunningCount;
     private long readCount;
+
+    /** Whether the last {@link #collect} ended a read of the log. Its entry may need another one in this duty cycle. */
+    private boolean hasLogJustRead;
 
     ReadQueue(PageFile file) {
         this.file = file;
@@ -176,7 +180,8 @@ final class ReadQueue {
         while (logRunningCount + otherRunningCount < PageCachePolicy.READS_MAX) {
             BlockRead read = logRunningCount < shareMax ? order.pollOfLog() : null;
             boolean isForLog = read != null;
-            if (!isForLog && otherRunningCount < shareMax) {
+            boolean isLogReading = logRunningCount > 0 || hasLogJustRead;
+            if (!isForLog && otherRunningCount < (isLogReading ? RESERVED_THREADS : shareMax)) {
                 read = order.pollInTurn();
             }
             if (read == null) {
@@ -213,7 +218,9 @@ final class ReadQueue {
 
     /** Tells the waiters of the reads that have ended, and starts the next ones. */
     void collect() {
+        hasLogJustRead = false;
         for (BlockRead read = ended.poll(); read != null; read = ended.poll()) {
+            hasLogJustRead |= read.runsForLog;
             logRunningCount -= read.runsForLog ? 1 : 0;
             otherRunningCount -= read.runsForLog ? 0 : 1;
             if (failedBlocks.size() >= BLOCKS_MAX) {

@@ -51,6 +51,20 @@ final class ReadQueueTest {
     }
 
     @Test
+    void shouldKeepTheDisksQueueShortBetweenTheRoundsOfAnEntry() {
+        for (int i = 0; i < 2000; i++) {
+            request(ofClient("a"), 1);
+        }
+        Fetch entry = Fetch.ofLogEntry();
+        readsUntilDone(request(entry, 1));
+        for (int round = 0; round < 5; round++) {
+            assertEquals(ReadQueue.RESERVED_THREADS + 1, readsUntilDone(request(entry, 1)));
+        }
+        endRead();
+        assertEquals(SHARE_MAX, disk.size());
+    }
+
+    @Test
     void shouldServeClientsDuringAFloodOfLogEntries() {
         for (int i = 0; i < 2000; i++) {
             request(Fetch.ofLogEntry(), 1);
