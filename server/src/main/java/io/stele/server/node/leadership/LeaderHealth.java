@@ -15,13 +15,15 @@ import org.agrona.concurrent.NanoClock;
  * <pre>
  *   slow      see {@link DiskHealth}: low priority, and a leader transfers to a healthy member
  *   paused    the node's thread did not run for half an election timeout, three times in 30 s: likewise
- *   overdue   a write has waited 3 s for the disk: a leader transfers at once, to any member that is not behind
+ *   overdue   a write has waited 2 s for the disk: a leader transfers at once, to any member that is not behind
  *   behind    it has waited half as long. So when all disks hang together, the leader stays, and still renews leases
  * </pre>
  *
  * <p>A long duty cycle is not a pause.
  */
 public final class LeaderHealth {
+    private static final long OVERDUE_NS = TimeUnit.SECONDS.toNanos(2);
+
     static final int STALLS_MAX = 3;
     static final long STALLS_WITHIN_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -102,7 +104,7 @@ public final class LeaderHealth {
             // It may be the only reachable member with a complete log; it then leads until another catches up.
             return nowNs - ledNs < leaderlessMaxNs ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
         }
-        if (disk.waitNs() >= DiskWait.LIMIT_NS / 2) {
+        if (disk.waitNs() >= OVERDUE_NS / 2) {
             // It is no successor for a live leader, but does not delay the election after a dead one.
             boolean hearsLeader = raft.leaderId() != 0 && raft.leaderSilentTicks() < 2 * NodeConfig.TICKS_PER_HEARTBEAT;
             return hearsLeader ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
@@ -118,11 +120,14 @@ public final class LeaderHealth {
 
     /** Whether writes wait so long for this member's disk that any other member should lead. */
     boolean isOverdue() {
-        return disk.waitNs() >= DiskWait.LIMIT_NS;
+        return disk.waitNs() >= OVERDUE_NS;
     }
 
     /** Why this member should not lead; null if it is healthy. */
     String reason() {
+        if (isOverdue()) {
+            return "a write has waited 2 s for the leader's disk";
+        }
         String slowness = disk.slowness();
         if (slowness != null) {
             return "the leader's " + slowness;

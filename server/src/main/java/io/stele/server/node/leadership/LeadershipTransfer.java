@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * election nor for a slow leader.
  *
  * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members. A
- * leader whose disk holds a write up for 3 s skips that backoff: members in the same state are not eligible.
+ * leader whose disk holds a write up for 2 s skips that backoff: members in the same state are not eligible.
  *
  * <p>No request fails in a planned transfer. The leader does this:
  *

@@ -110,6 +110,8 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     }
 
     /**
+     * Runs the timers.
+     *
      * @param polledNs when clients were last polled. The lease clock stops while keep-alives are not read
      * @param hasKeepAliveFromBefore whether a keep-alive that arrived before this time is still unanswered
      */

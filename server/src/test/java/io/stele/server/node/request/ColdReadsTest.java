@@ -142,11 +142,12 @@ final class ColdReadsTest {
     void shouldReportAHangingReadAndTransferLeadership() {
         evict(leader);
         leader.put(1, "key5", "new");
-        cluster.rounds(2500);
+        cluster.rounds(1500);
         assertTrue(leader.isLeader());
         assertEquals("", statusErrors());
         cluster.rounds(1000);
         assertFalse(leader.isLeader());
+        cluster.rounds(1000);
         assertTrue(
                 statusErrors().matches("stele: cannot apply: entry \\d+ has waited 3 s for a read of the page file;.*"),
                 statusErrors());
