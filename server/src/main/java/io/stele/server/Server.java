@@ -102,7 +102,8 @@ public final class Server implements AutoCloseable {
         config = launch.config;
         this.node = node;
         this.threads = threads;
-        removal = new RemovalInquiry(node, launch.peers.dialer());
+        removal =
+                new RemovalInquiry(node, launch.peers.dialer(), config.cluster().advertisePeerUrls());
         listeners = launch.listeners;
         link = launch.link;
         peers = launch.peers;

@@ -53,7 +53,8 @@ public final class ClusterInquiry {
                 continue;
             }
             try {
-                MemberInquiry.Answer answer = MemberInquiry.ask(dialer, member.peerUrls(), linearizable, timeoutMs);
+                MemberConnection.MemberList answer =
+                        MemberInquiry.ask(dialer, member.peerUrls(), linearizable, timeoutMs);
                 return new Joining(new NodeIdentity(answer.clusterId(), ownId(answer.members())), answer.members());
             } catch (ConfigException e) {
                 unknown = e; // this member may lag: try the next

@@ -2,6 +2,7 @@ package io.stele.server.join;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.join.MemberConnection.MemberList;
 import io.stele.server.node.Node;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
@@ -23,11 +24,13 @@ public final class RemovalInquiry implements AutoCloseable {
 
     private final Node node;
     private final PeerDialer dialer;
+    private final List<String> ownUrls;
     private final Thread thread = new Thread(this::run, "stele-removal");
     private volatile boolean isOver;
     private volatile boolean isRemoved;
 
-    public RemovalInquiry(Node node, PeerDialer dialer) {
+    public RemovalInquiry(Node node, PeerDialer dialer, List<ListenUrl> advertisedUrls) {
+        ownUrls = advertisedUrls.stream().map(ListenUrl::toString).toList();
         this.node = node;
         this.dialer = dialer;
         thread.setDaemon(true);
@@ -53,38 +56,51 @@ public final class RemovalInquiry implements AutoCloseable {
 
     /**
      * Whether the member was removed. An answer from a cluster of several voters is confirmed by a quorum. A sole voter
-     * may have been restored from an old image, so it is trusted only if a majority of the peers agree.
+     * may have been restored from an old image, so it is trusted only if a majority of the peers agree, or if it
+     * expects a new member at this member's address.
      */
     private boolean ask() {
         List<MemberRecord> others = node.others();
         int unknownToSoleVoter = 0;
         for (MemberRecord other : others) {
-            int voterCount = isOver || other.peerUrls().isEmpty() ? 0 : votersWithoutThis(other);
-            if (voterCount > 1) {
+            MemberList list = isOver || other.peerUrls().isEmpty() ? null : confirmedList(other);
+            if (list == null || hasThisMember(list)) {
+                continue;
+            }
+            boolean isOwnCluster = list.clusterId() == node.identity().clusterId();
+            if (expectsSuccessor(list) || (isOwnCluster && list.voterIds().size() > 1)) {
                 return true;
             }
-            unknownToSoleVoter += voterCount;
+            unknownToSoleVoter += isOwnCluster ? list.voterIds().size() : 0;
         }
         return 2 * unknownToSoleVoter > others.size();
     }
 
-    /** The voter count that a peer reports if its member list lacks this member; else 0. */
-    private int votersWithoutThis(MemberRecord other) {
+    private boolean hasThisMember(MemberList list) {
+        return list.members().stream()
+                .anyMatch(member -> member.memberId() == node.identity().memberId());
+    }
+
+    /** After a recovery or a restore, the new cluster adds a learner at the address of each old member. */
+    private boolean expectsSuccessor(MemberList list) {
+        return list.members().stream()
+                .anyMatch(member -> member.name().isEmpty()
+                        && !list.voterIds().contains(member.memberId())
+                        && member.peerUrls().stream().anyMatch(ownUrls::contains));
+    }
+
+    /** Null if the peer or its quorum does not answer. */
+    private MemberList confirmedList(MemberRecord other) {
         List<ListenUrl> urls = ListenUrl.parseList("member", String.join(",", other.peerUrls()));
         try {
-            MemberInquiry.Answer answer = MemberInquiry.ask(dialer, urls, true, TIMEOUT_MS);
-            boolean isUnknown = answer.clusterId() == node.identity().clusterId()
-                    && answer.members().stream()
-                            .noneMatch(member ->
-                                    member.memberId() == node.identity().memberId());
-            return isUnknown ? answer.voterCount() : 0;
+            return MemberInquiry.ask(dialer, urls, true, TIMEOUT_MS);
         } catch (IOException e) {
             LOG.debug(
                     "cannot get the member list from member {} ({}): {}",
                     other.name(),
                     Long.toHexString(other.memberId()),
                     e.getMessage());
-            return 0;
+            return null;
         }
     }
 

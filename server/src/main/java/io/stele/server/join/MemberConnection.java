@@ -1,0 +1,249 @@
+package io.stele.server.join;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.Version;
+import io.stele.server.node.request.MemberRequests;
+import io.stele.transport.ApiError;
+import io.stele.transport.MalformedMessageException;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
+import io.stele.transport.codec.AuthenticateRequestEncoder;
+import io.stele.transport.codec.ClientHelloEncoder;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.MemberChangeRequestEncoder;
+import io.stele.transport.codec.MemberItemDecoder;
+import io.stele.transport.codec.MemberListReplyDecoder;
+import io.stele.transport.codec.MemberListRequestEncoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.ServerHelloDecoder;
+import io.stele.transport.codec.SetCredentialsEncoder;
+import io.stele.transport.codec.StatusReplyDecoder;
+import io.stele.transport.codec.StatusRequestEncoder;
+import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerDialer;
+import io.stele.transport.socket.FrameDescriptor;
+import io.stele.transport.tls.TlsFailures;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.agrona.CloseHelper;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A blocking connection to a member's peer or client port, for the few requests that concern membership. */
+public final class MemberConnection implements AutoCloseable {
+    private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
+
+    /**
+     * A member list.
+     *
+     * @param leaderId 0 if the answering member knows no leader
+     */
+    public record MemberList(long clusterId, long leaderId, List<MemberRecord> members, Set<Long> voterIds) {}
+
+    /** The member answered with an error. The connection stays usable. */
+    public static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final ErrorCode code;
+
+        RefusedException(ErrorCode code, String text) {
+            super(text);
+            this.code = code;
+        }
+
+        public ErrorCode code() {
+            return code;
+        }
+    }
+
+    private final Socket socket;
+    private final DataInputStream in;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final long clusterId;
+    private final long memberId;
+    private final String memberName;
+    private long correlationId;
+
+    private MemberConnection(Socket socket) throws IOException {
+        this.socket = socket;
+        in = new DataInputStream(socket.getInputStream());
+        socket.getOutputStream().write(FrameDescriptor.preface().byteArray());
+        ClientHelloEncoder hello = new ClientHelloEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .wireVersion(FrameDescriptor.WIRE_VERSION)
+                .frameLengthMax(FRAME_LENGTH_MAX);
+        hello.clientName("stele/" + Version.NUMBER).putCredentials(new byte[0], 0, 0);
+        ServerHelloDecoder reply = new ServerHelloDecoder()
+                .wrapAndApplyHeader(call(hello.limit(), ServerHelloDecoder.TEMPLATE_ID), 0, header);
+        clusterId = reply.clusterId();
+        memberId = reply.memberId();
+        reply.skipServerVersion();
+        memberName = reply.memberName();
+    }
+
+    /** The timeout applies to connecting, and to each reply. */
+    public static MemberConnection open(PeerDialer dialer, PeerAddress url, int timeoutMs) throws IOException {
+        Socket socket = dialer.connect(url, timeoutMs);
+        try {
+            return new MemberConnection(socket);
+        } catch (IOException | RuntimeException e) {
+            CloseHelper.quietClose(socket);
+            throw e;
+        }
+    }
+
+    /** One line about a failure of this class. */
+    public static String describe(Exception failure) {
+        return failure instanceof EOFException
+                ? "the connection was closed; check the URL's scheme and that member's log"
+                : TlsFailures.describe(failure);
+    }
+
+    public long clusterId() {
+        return clusterId;
+    }
+
+    public long memberId() {
+        return memberId;
+    }
+
+    public String memberName() {
+        return memberName;
+    }
+
+    /** The last log index that the member knows to be committed. */
+    public long commitIndex() throws IOException {
+        StatusRequestEncoder request = new StatusRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId);
+        return new StatusReplyDecoder()
+                .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header)
+                .raftIndex();
+    }
+
+    /** With {@code linearizable}, a quorum must confirm the list. */
+    public MemberList members(boolean linearizable) throws IOException {
+        MemberListRequestEncoder request = new MemberListRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId)
+                .linearizable((short) (linearizable ? 1 : 0));
+        UnsafeBuffer frame = call(request.limit(), MemberListReplyDecoder.TEMPLATE_ID);
+        try {
+            return decode(new MessageSequence().wrap(frame, 0, frame.capacity()));
+        } catch (MalformedMessageException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Makes the following requests as this user. Has no effect while authentication is off. */
+    public void logIn(String user, String password) throws IOException {
+        AuthenticateRequestEncoder request = new AuthenticateRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId);
+        request.name(user).password(password);
+        UnsafeBuffer reply;
+        try {
+            reply = call(request.limit(), AuthenticateReplyDecoder.TEMPLATE_ID);
+        } catch (RefusedException e) {
+            if (e.getMessage().equals(ApiError.AUTH_NOT_ENABLED.text())) {
+                return;
+            }
+            throw e;
+        }
+        byte[] token = new AuthenticateReplyDecoder()
+                .wrapAndApplyHeader(reply, 0, header)
+                .token()
+                .getBytes(UTF_8);
+        send(new SetCredentialsEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .putCredentials(token, 0, token.length)
+                .limit());
+    }
+
+    /** Adds a learner that the leader promotes once it has caught up. Needs the client port. */
+    public void add(String peerUrls) throws IOException {
+        change(MemberRequests.ADD_AUTO_PROMOTED, 0, peerUrls);
+    }
+
+    /** Needs the client port. */
+    public void remove(long removedId) throws IOException {
+        change(MemberRequests.REMOVE, removedId, "");
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+
+    private void change(int operation, long changedId, String peerUrls) throws IOException {
+        MemberChangeRequestEncoder request = new MemberChangeRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId)
+                .memberId(changedId)
+                .operation((short) operation);
+        request.name("").peerUrls(peerUrls).clientUrls("");
+        call(request.limit(), MemberListReplyDecoder.TEMPLATE_ID);
+    }
+
+    private void send(int limit) throws IOException {
+        buffer.putInt(0, limit - Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
+        socket.getOutputStream().write(buffer.byteArray(), 0, limit);
+        socket.getOutputStream().flush();
+    }
+
+    private UnsafeBuffer call(int limit, int replyTemplateId) throws IOException {
+        send(limit);
+        int length = Integer.reverseBytes(in.readInt());
+        if (length < MessageHeaderDecoder.ENCODED_LENGTH || length > FRAME_LENGTH_MAX) {
+            throw new IOException("the response is not from a Stele member; check the URL");
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        UnsafeBuffer frame = new UnsafeBuffer(bytes);
+        int templateId = header.wrap(frame, 0).templateId();
+        if (templateId == ErrorReplyDecoder.TEMPLATE_ID) {
+            ErrorReplyDecoder error = new ErrorReplyDecoder().wrapAndApplyHeader(frame, 0, header);
+            throw new RefusedException(error.code(), error.text());
+        }
+        if (templateId != replyTemplateId) {
+            throw new IOException("the request was refused; check the URL's scheme and that member's log");
+        }
+        return frame;
+    }
+
+    private MemberList decode(MessageSequence reply) {
+        reply.next();
+        MemberListReplyDecoder list = new MemberListReplyDecoder()
+                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        List<MemberRecord> members = new ArrayList<>();
+        Set<Long> voterIds = new HashSet<>();
+        MemberItemDecoder item = new MemberItemDecoder();
+        for (long remaining = list.memberCount(); remaining > 0; remaining--) {
+            reply.next(MemberItemDecoder.TEMPLATE_ID);
+            item.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+            if (item.learner() == 0) {
+                voterIds.add(item.memberId());
+            }
+            members.add(
+                    new MemberRecord(item.memberId(), item.name(), split(item.peerUrls()), split(item.clientUrls())));
+        }
+        return new MemberList(clusterId, list.leaderId(), members, voterIds);
+    }
+
+    private static List<String> split(String urls) {
+        return urls.isEmpty() ? List.of() : List.of(urls.split(",", -1));
+    }
+}
