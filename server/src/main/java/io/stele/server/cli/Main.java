@@ -30,6 +30,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -110,6 +111,7 @@ public final class Main implements Callable<Integer> {
     private boolean version;
 
     private volatile int exitCode;
+    private Consumer<Server> onLaunched = server -> {};
 
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
@@ -179,6 +181,13 @@ public final class Main implements Callable<Integer> {
     /** Runs the command line and returns its exit code. */
     public static int run(String[] args) {
         return run(commandLine(List.of(args)), args);
+    }
+
+    /** Runs the server with these flags, and calls back once it has a quorum. */
+    static int run(String[] flags, Consumer<Server> onLaunched) {
+        CommandLine commandLine = commandLine(List.of(flags));
+        commandLine.<Main>getCommand().onLaunched = onLaunched;
+        return run(commandLine, flags);
     }
 
     private static int run(CommandLine commandLine, String[] args) {
@@ -334,6 +343,7 @@ public final class Main implements Callable<Integer> {
         Server server = launch(config, warmUpTimeoutNs);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
+            onLaunched.accept(server);
             try {
                 if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {
                     announce(server, notifySocket);

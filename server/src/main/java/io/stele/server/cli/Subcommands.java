@@ -11,6 +11,7 @@ final class Subcommands {
             Map.entry("check", CheckCommand.class),
             Map.entry("snapshot", SnapshotCommand.class),
             Map.entry("backup", BackupCommand.class),
+            Map.entry("cluster", ClusterCommand.class),
             Map.entry("import-etcd", ImportCommand.class),
             Map.entry("rehearse", CdsTrainingCommand.class));
 

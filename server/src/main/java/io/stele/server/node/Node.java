@@ -220,6 +220,14 @@ public final class Node implements AutoCloseable {
         nodeAgent.transferLeadership();
     }
 
+    /**
+     * Proposes, with the member's own authority, a learner that the leader promotes; any thread. The proposal may be
+     * lost or refused: {@link #others} shows the outcome.
+     */
+    public void inviteMember(String peerUrls) {
+        nodeAgent.inviteMember(peerUrls);
+    }
+
     /** For the thread that warms this member up. */
     public WarmUpPolicy warmUp() {
         return nodeAgent.warmUp();

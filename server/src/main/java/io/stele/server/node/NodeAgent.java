@@ -332,6 +332,10 @@ public final class NodeAgent implements Agent {
         transfer.request();
     }
 
+    void inviteMember(String peerUrls) {
+        pipeline.inviteMember(peerUrls);
+    }
+
     WarmUpPolicy warmUp() {
         return warmUp;
     }

@@ -29,6 +29,8 @@ import io.stele.transport.codec.MoveLeaderReplyEncoder;
 import io.stele.transport.codec.MoveLeaderRequestDecoder;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -66,6 +68,7 @@ public final class MemberRequests {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final ArrayDeque<Unsettled> unsettled = new ArrayDeque<>();
+    private final Queue<String> invited = new ConcurrentLinkedQueue<>();
     private long addedCount;
     private long nextPublishNs;
     private long nextCandidacyNs;
@@ -378,7 +381,28 @@ public final class MemberRequests {
     }
 
     int doWork(InternalRequests requests, long nowNs) {
-        return settle(nowNs) + watchTransfer(nowNs) + publish(requests, nowNs) + promotion.doWork(nowNs);
+        int workCount = settle(nowNs) + watchTransfer(nowNs) + publish(requests, nowNs);
+        return workCount + addInvited(requests) + promotion.doWork(nowNs);
+    }
+
+    /** Any thread. */
+    void invite(String peerUrls) {
+        invited.add(peerUrls);
+    }
+
+    private int addInvited(InternalRequests requests) {
+        String peerUrls = invited.poll();
+        if (peerUrls == null) {
+            return 0;
+        }
+        MemberChangeRequestEncoder request = new MemberChangeRequestEncoder();
+        request.wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .correlationId(0)
+                .memberId(0)
+                .operation((short) ADD_AUTO_PROMOTED);
+        request.name("").peerUrls(peerUrls).clientUrls("");
+        requests.submit(buffer, request.limit());
+        return 1;
     }
 
     private int watchTransfer(long nowNs) {

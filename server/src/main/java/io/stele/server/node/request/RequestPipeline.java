@@ -193,6 +193,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return isProposed;
     }
 
+    /** Any thread. */
+    public void inviteMember(String peerUrls) {
+        members.invite(peerUrls);
+    }
+
     private void route(Envelope request, long nowNs) {
         switch (admission.route(request)) {
             case LOCAL -> {

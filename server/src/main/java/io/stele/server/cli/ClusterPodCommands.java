@@ -1,0 +1,218 @@
+package io.stele.server.cli;
+
+import io.stele.server.config.ConfigException;
+import io.stele.server.lifecycle.PodStop;
+import io.stele.server.lifecycle.Roster;
+import io.stele.server.lifecycle.Volume;
+import io.stele.server.lifecycle.rules.RecoveryRequest;
+import io.stele.server.lifecycle.rules.RecoveryRule;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code stele cluster} commands that run in a member's pod, beside {@code stele cluster start}. */
+final class ClusterPodCommands {
+    private ClusterPodCommands() {}
+
+    /** Which pod this is. */
+    static final class Place {
+        @Mixin
+        private RosterOptions roster;
+
+        @Option(
+                names = "--volume",
+                required = true,
+                paramLabel = "DIR",
+                description = "As for 'stele cluster start', which has left its server flags there.")
+        private Path directory;
+
+        PodSettings read() throws IOException {
+            Volume volume = new Volume(directory);
+            return PodSettings.read(roster.roster(), volume, volume.serverFlags());
+        }
+    }
+
+    /** A request for a new cluster. {@code stele cluster start} checks it again, and carries it out. */
+    static final class NewCluster {
+        @Mixin
+        private Place place;
+
+        @Option(
+                names = "--lost",
+                split = ",",
+                paramLabel = "NAME",
+                description = "Pods that do not answer, and whose members can never return. If a majority of the old"
+                        + " members does return, there are two clusters.")
+        private final List<String> lost = new ArrayList<>();
+
+        /** Throws unless the request would be followed now. */
+        RecoveryRequest check(PodSettings pod, RecoveryRequest.Kind kind) {
+            lost.forEach(name -> pod.surveyor().roster().numberOf("--lost", name));
+            RecoveryRequest request = new RecoveryRequest(kind, lost, false);
+            String refusal = RecoveryRule.refusal(
+                    request, pod.self(), pod.volume().hasData(), pod.surveyor().survey());
+            if (refusal != null) {
+                throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
+            }
+            return request;
+        }
+
+        void submit(PodSettings pod, RecoveryRequest.Kind kind, PrintWriter out) throws IOException {
+            pod.volume().submit(check(pod, kind));
+            out.println("accepted: " + pod.surveyor().roster().name(pod.self())
+                    + " now starts as the only member, and adds the other pods; follow its log");
+            out.flush();
+        }
+    }
+
+    /** {@code stele cluster wait-to-stop}. */
+    @Command(
+            name = "wait-to-stop",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Wait until the quorum can spare this pod's member. Exits with 1 if it still cannot after"
+                    + " the timeout. While it waits, it listens on the TCP port two above the peer port.")
+    static final class WaitToStop implements Callable<Integer> {
+        @Mixin
+        private Place place;
+
+        @Option(
+                names = "--timeout",
+                defaultValue = "5m",
+                paramLabel = "DURATION",
+                description = "How long to wait (default: ${DEFAULT-VALUE}).")
+        private String timeout;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            long timeoutNs = RosterOptions.timeoutNs(timeout);
+            PodSettings pod = place.read();
+            new PodStop(pod.self(), pod.surveyor()).await(timeoutNs);
+            return 0;
+        }
+    }
+
+    /** {@code stele cluster recover}. */
+    @Command(
+            name = "recover",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "After the loss of a majority: continue the cluster from this pod's data, and add the other"
+                    + " pods again. Writes that this member never received are lost. Refuses while a quorum may run.")
+    static final class Recover implements Callable<Integer> {
+        @Mixin
+        private NewCluster cluster;
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws IOException {
+            PodSettings pod = cluster.place.read();
+            Closeable lock = pod.volume().lockRequests();
+            try (lock) {
+                cluster.submit(
+                        pod, RecoveryRequest.Kind.RECOVER, spec.commandLine().getOut());
+            }
+            return 0;
+        }
+    }
+
+    /** {@code stele cluster restore}. */
+    @Command(
+            name = "restore",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            showEndOfOptionsDelimiterInUsageHelp = true,
+            description = "Restore the member's continuous backup, or a snapshot, into this pod, and add the other pods"
+                    + " to the new cluster. Refuses while a quorum may run.")
+    static final class Restore implements Callable<Integer> {
+        private static final String OWN_FLAGS = "--?(name|data-dir|wal-dir|set-aside|initial-.*)(=.*)?";
+
+        @Mixin
+        private NewCluster cluster;
+
+        @Option(
+                names = "--snapshot",
+                paramLabel = "FILE",
+                description = "A Stele or etcd snapshot. Its revision is raised by 1000000000 and marked as compacted,"
+                        + " unless a FLAG is --bump-revision.")
+        private Path snapshot;
+
+        @Parameters(
+                paramLabel = "FLAG",
+                description = "Flags of 'stele backup restore', such as --to-time, or of 'stele snapshot restore'.")
+        private final List<String> more = new ArrayList<>();
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws IOException {
+            PodSettings pod = cluster.place.read();
+            String[] restore = restoreArguments(pod);
+            Closeable lock = pod.volume().lockRequests();
+            try (lock) {
+                cluster.check(pod, RecoveryRequest.Kind.RESTORE); // before the long work, and again after it
+                pod.volume().discardRequest();
+                boolean isSubmitted = false;
+                try {
+                    int exitCode = Main.run(restore);
+                    if (exitCode == 0) {
+                        cluster.submit(
+                                pod,
+                                RecoveryRequest.Kind.RESTORE,
+                                spec.commandLine().getOut());
+                        isSubmitted = true;
+                    }
+                    return exitCode;
+                } finally {
+                    if (!isSubmitted) {
+                        pod.volume().discardRequest();
+                    }
+                }
+            }
+        }
+
+        private String[] restoreArguments(PodSettings pod) {
+            for (String flag : more) {
+                if (flag.matches(OWN_FLAGS) || flag.matches("-h|-V|--help|--version")) {
+                    throw new ConfigException("'stele cluster restore' does not pass on " + flag.split("=", 2)[0]);
+                }
+            }
+            Roster roster = pod.surveyor().roster();
+            List<String> arguments = new ArrayList<>();
+            if (snapshot == null) {
+                arguments.addAll(List.of("backup", "restore"));
+                arguments.addAll(pod.backupFlags(new CommandLine(new BackupRestoreCommand()).getCommandSpec()));
+            } else {
+                arguments.addAll(
+                        List.of("snapshot", "restore", snapshot.toAbsolutePath().toString()));
+                if (more.stream().noneMatch(flag -> flag.matches("--?bump-revision(=.*)?"))) {
+                    arguments.addAll(List.of("--bump-revision=1000000000", "--mark-compacted"));
+                }
+            }
+            arguments.addAll(more);
+            arguments.addAll(List.of(
+                    "--name=" + roster.name(pod.self()),
+                    "--data-dir=" + pod.volume().staged(),
+                    "--initial-advertise-peer-urls=" + roster.url(pod.self()),
+                    "--initial-cluster=" + roster.initialCluster(IntStream.of(pod.self())),
+                    "--initial-cluster-token=" + UUID.randomUUID()));
+            return arguments.toArray(String[]::new);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.stele.server.lifecycle;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.Semaphore;
+import java.util.function.UnaryOperator;
+import org.agrona.CloseHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers one line of text with another on each TCP connection. The commands tell each other their state with it. */
+final class LineServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LineServer.class);
+    private static final int LINE_LENGTH_MAX = 512;
+    private static final int CONNECTION_COUNT_MAX = 32;
+    private static final int TIMEOUT_MS = 2_000;
+
+    private final ServerSocket listener = new ServerSocket();
+    private final Semaphore connections = new Semaphore(CONNECTION_COUNT_MAX);
+    private final UnaryOperator<String> handler;
+
+    /** The handler runs on several threads at once. */
+    LineServer(InetSocketAddress address, UnaryOperator<String> handler) throws IOException {
+        this.handler = handler;
+        try {
+            listener.setReuseAddress(true);
+            listener.bind(address);
+        } catch (IOException e) {
+            listener.close();
+            throw new IOException("cannot listen on port " + address.getPort() + ": " + e.getMessage(), e);
+        }
+        Daemons.start("line-server", this::accept);
+    }
+
+    /** The reply of the server at this address; null if there is none, which is the usual state of these ports. */
+    static String ask(String host, int port, String request) {
+        try (Socket socket = new Socket()) {
+            socket.setSoTimeout(TIMEOUT_MS);
+            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
+            socket.getOutputStream().write((request + "\n").getBytes(UTF_8));
+            return readLine(socket.getInputStream());
+        } catch (IOException e) {
+            LOG.debug("no reply from {}:{}: {}", host, port, e.toString());
+            return null;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+    }
+
+    private void accept() {
+        while (!listener.isClosed()) {
+            connections.acquireUninterruptibly();
+            try {
+                Socket socket = listener.accept();
+                Daemons.start("line-server", () -> serve(socket));
+            } catch (IOException e) {
+                connections.release();
+                LOG.debug("cannot accept a connection: {}", e.toString());
+            }
+        }
+    }
+
+    private void serve(Socket socket) {
+        try {
+            socket.setSoTimeout(TIMEOUT_MS);
+            String reply = handler.apply(readLine(socket.getInputStream()));
+            socket.getOutputStream().write((reply + "\n").getBytes(UTF_8));
+        } catch (IOException e) {
+            LOG.debug("cannot serve {}: {}", socket.getRemoteSocketAddress(), e.toString());
+        } finally {
+            CloseHelper.quietClose(socket);
+            connections.release();
+        }
+    }
+
+    private static String readLine(InputStream in) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int next = in.read(); next != '\n'; next = in.read()) {
+            if (next < 0 || line.size() == LINE_LENGTH_MAX) {
+                throw new EOFException("no line of at most " + LINE_LENGTH_MAX + " bytes");
+            }
+            line.write(next);
+        }
+        return line.toString(UTF_8);
+    }
+}

@@ -1,0 +1,106 @@
+package io.stele.server.lifecycle;
+
+import io.stele.server.config.ListenUrl;
+import io.stele.server.lifecycle.rules.Sighting;
+import io.stele.server.lifecycle.rules.StartRule;
+import io.stele.server.lifecycle.rules.StartRule.Decision;
+import io.stele.server.lifecycle.rules.Survey;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.slf4j.event.Level;
+
+/** Takes the steps of {@link StartRule} until one of them starts the member. */
+public final class PodStart {
+    private static final long POLL_MS = 1_000;
+    private static final long SLOW_POLL_MS = 5_000;
+    private static final long SLOW_AFTER_NS = TimeUnit.MINUTES.toNanos(2);
+
+    private final int self;
+    private final Volume volume;
+    private final Surveyor surveyor;
+    private final Roster roster;
+    private final BootstrapJob.Reporter reporter;
+    private final ChangeLog log = new ChangeLog();
+    private final long startNs = System.nanoTime();
+
+    /** With a null {@code bootstrapJob}, the pod never gets a permit. */
+    public PodStart(int self, Volume volume, Surveyor surveyor, ListenUrl bootstrapJob) {
+        this.self = self;
+        this.volume = volume;
+        this.surveyor = surveyor;
+        roster = surveyor.roster();
+        reporter = bootstrapJob == null ? null : new BootstrapJob.Reporter(bootstrapJob, roster.url(self));
+    }
+
+    /** Waits until the member may start, and returns the server flags that say how. */
+    public List<String> awaitFlags() throws IOException, InterruptedException {
+        List<String> flags = List.of();
+        while (flags.isEmpty()) {
+            Survey survey = surveyor.surveyWithout(self);
+            flags = take(StartRule.decide(self, volume.state(System.currentTimeMillis()), survey), survey);
+        }
+        return flags;
+    }
+
+    /** Empty if the step does not start the member. */
+    private List<String> take(Decision decision, Survey survey) throws IOException, InterruptedException {
+        announce(decision);
+        IntPredicate isReplica = pod -> pod < roster.replicas();
+        return switch (decision.action()) {
+            case WAIT, REFUSE -> pause();
+            case REPORT_EMPTY -> reporter != null && reporter.report() ? change(volume::savePermit) : pause();
+            case DISCARD_REQUEST -> change(volume::discardRequest);
+            case DISCARD_PERMIT -> change(volume::discardPermit);
+            case RESTORE -> change(volume::installRestored);
+            case SET_ASIDE ->
+                change(() -> volume.setAside(
+                        Long.toHexString(survey.quorum().listedAt(self).id())));
+            case RESUME -> flags("existing", isReplica, false);
+            // A member without a quorum could name an earlier member at this address.
+            case JOIN -> flags("existing", pod -> survey.pod(pod).state() == Sighting.State.QUORUM, false);
+            // A member that bootstraps alone draws a random cluster ID.
+            case BOOTSTRAP -> flags("new", pod -> false, false);
+            case RECOVER -> {
+                volume.beginRecovery();
+                yield flags("existing", isReplica, true);
+            }
+        };
+    }
+
+    private void announce(Decision decision) {
+        switch (decision.action()) {
+            case WAIT, REPORT_EMPTY -> log.log(Level.INFO, "waiting: " + decision.reason());
+            case REFUSE -> log.log(Level.ERROR, "refusing to start: " + decision.reason());
+            case RESUME, JOIN, BOOTSTRAP, DISCARD_PERMIT -> log.log(Level.INFO, decision.reason());
+            case DISCARD_REQUEST, SET_ASIDE, RESTORE, RECOVER -> log.log(Level.WARN, decision.reason());
+        }
+    }
+
+    private List<String> flags(String state, IntPredicate isPeer, boolean forces) {
+        IntStream pods = IntStream.range(0, roster.pods().size()).filter(isPeer.or(pod -> pod == self));
+        return List.of(
+                "--data-dir=" + volume.data(),
+                "--initial-advertise-peer-urls=" + roster.url(self),
+                "--initial-cluster=" + roster.initialCluster(pods),
+                "--initial-cluster-state=" + state,
+                "--force-new-cluster=" + forces);
+    }
+
+    private List<String> pause() throws InterruptedException {
+        boolean isExpected = System.nanoTime() - startNs < SLOW_AFTER_NS || (reporter != null && reporter.isHeard());
+        Thread.sleep(isExpected ? POLL_MS : SLOW_POLL_MS);
+        return List.of();
+    }
+
+    private static List<String> change(VolumeChange change) throws IOException {
+        change.make();
+        return List.of();
+    }
+
+    private interface VolumeChange {
+        void make() throws IOException;
+    }
+}

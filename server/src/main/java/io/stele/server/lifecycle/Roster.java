@@ -1,0 +1,69 @@
+package io.stele.server.lifecycle;
+
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.lifecycle.rules.ListedMember;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The pods in which members can run, numbered from 0.
+ *
+ * @param replicas how many of them, from the first, should be members
+ */
+public record Roster(List<InitialMember> pods, int replicas) {
+    public Roster {
+        pods = List.copyOf(pods);
+        if (replicas < 1 || replicas > pods.size()) {
+            throw new ConfigException(
+                    "--replicas must be between 1 and the " + pods.size() + " pods of --roster, got " + replicas);
+        }
+        Set<String> addresses = new HashSet<>();
+        for (InitialMember pod : pods) {
+            ListenUrl url = pod.peerUrls().get(0);
+            if (pod.peerUrls().size() > 1 || url.port() == 0 || !addresses.add(address(url.toString()))) {
+                throw new ConfigException(
+                        "--roster must give " + pod.name() + " one peer URL of its own, with a fixed port");
+            }
+        }
+    }
+
+    /** The number of the pod with this name. */
+    public int numberOf(String flag, String name) {
+        return IntStream.range(0, pods.size())
+                .filter(pod -> name(pod).equals(name))
+                .findFirst()
+                .orElseThrow(() -> new ConfigException(flag + ": --roster has no pod named '" + name + "'"));
+    }
+
+    public String name(int pod) {
+        return pods.get(pod).name();
+    }
+
+    public ListenUrl url(int pod) {
+        return pods.get(pod).peerUrls().get(0);
+    }
+
+    /** The value of {@code --initial-cluster} for these pods. */
+    public String initialCluster(IntStream numbers) {
+        return numbers.mapToObj(pod -> name(pod) + "=" + url(pod)).collect(Collectors.joining(","));
+    }
+
+    /** The pod of a member with these peer URLs, or {@link ListedMember#NO_POD}. */
+    int podOf(List<String> peerUrls) {
+        List<String> addresses = peerUrls.stream().map(Roster::address).toList();
+        return IntStream.range(0, pods.size())
+                .filter(pod -> addresses.contains(address(url(pod).toString())))
+                .findFirst()
+                .orElse(ListedMember.NO_POD);
+    }
+
+    /** Without the scheme, which changes while a cluster is converted to TLS. */
+    private static String address(String url) {
+        return url.replaceFirst("^[a-zA-Z]+://", "");
+    }
+}

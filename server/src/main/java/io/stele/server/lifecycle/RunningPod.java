@@ -1,0 +1,116 @@
+package io.stele.server.lifecycle;
+
+import io.stele.server.lifecycle.rules.RecoveryRequest;
+import io.stele.server.lifecycle.rules.RecoveryRule;
+import io.stele.server.lifecycle.rules.Survey;
+import io.stele.server.node.Node;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.slf4j.event.Level;
+
+/** What a pod does beside its running member: it attends to the operator's requests, and adds a new cluster's pods. */
+public final class RunningPod {
+    private static final long POLL_MS = 2_000;
+    private static final long INVITE_INTERVAL_MS = 1_000;
+    private static final int INVITATIONS_BEFORE_WARNING = 30;
+
+    private final int self;
+    private final Volume volume;
+    private final Surveyor surveyor;
+    private final Roster roster;
+
+    public RunningPod(int self, Volume volume, Surveyor surveyor) {
+        this.self = self;
+        this.volume = volume;
+        this.surveyor = surveyor;
+        roster = surveyor.roster();
+    }
+
+    /** Until the process ends, discards requests that are out of date, and runs {@code stop} for one to follow. */
+    public void watchRequests(Runnable stop) {
+        ChangeLog log = new ChangeLog();
+        repeat("requests", POLL_MS, log, () -> {
+            if (!shouldStop(log)) {
+                return false;
+            }
+            log.log(Level.WARN, "stopping to begin a new cluster, as requested; the next start does that");
+            Thread.sleep(POLL_MS); // the command that made the request ends with this container
+            stop.run();
+            return true;
+        });
+    }
+
+    /** If this member began its cluster, adds the other pods. That needs no credentials, which a restore may change. */
+    public void invite(Node node) {
+        if (!volume.hasInvitations()) {
+            return;
+        }
+        ChangeLog log = new ChangeLog();
+        int[] attemptCount = {0};
+        Set<Integer> missing = new TreeSet<>();
+        IntStream.range(0, roster.replicas()).filter(pod -> pod != self).forEach(missing::add);
+        repeat("invitations", INVITE_INTERVAL_MS, log, () -> {
+            // A pod that was listed once is not added again: an upgrade may have removed it on purpose.
+            node.others().forEach(member -> missing.remove(roster.podOf(member.peerUrls())));
+            if (missing.isEmpty()) {
+                volume.endInvitations();
+                return true;
+            }
+            List<String> names = missing.stream().map(roster::name).toList();
+            if (++attemptCount[0] <= INVITATIONS_BEFORE_WARNING) {
+                log.log(Level.INFO, "adding " + String.join(", ", names) + " to the new cluster");
+            } else {
+                log.log(
+                        Level.WARN,
+                        "still trying to add " + String.join(", ", names) + "; that needs a quorum, feature level 3"
+                                + " and a free place under --max-learners");
+            }
+            missing.forEach(pod -> node.inviteMember(roster.url(pod).toString()));
+            return false;
+        });
+    }
+
+    /** A request made by hand waits for the next start, but does not outlive the outage for which it was made. */
+    private boolean shouldStop(ChangeLog log) throws IOException {
+        RecoveryRequest request = volume.request(System.currentTimeMillis());
+        if (request == null) {
+            return false;
+        }
+        boolean isUrgent = volume.isRequestUrgent();
+        Survey survey = surveyor.survey();
+        String refusal = RecoveryRule.refusal(request, self, volume.hasData(), survey);
+        if (refusal != null && (isUrgent || request.isExpired() || survey.quorum() != null)) {
+            log.log(Level.WARN, "discarding the request for a new cluster: " + refusal);
+            volume.discardRequest();
+        }
+        return refusal == null && isUrgent;
+    }
+
+    private static void repeat(String name, long intervalMs, ChangeLog log, Attempt attempt) {
+        Daemons.start(name, () -> {
+            try {
+                while (!isFinished(name, log, attempt)) {
+                    Thread.sleep(intervalMs);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private static boolean isFinished(String name, ChangeLog log, Attempt attempt) throws InterruptedException {
+        try {
+            return attempt.isFinished();
+        } catch (IOException e) {
+            log.log(Level.ERROR, "cannot use the volume for " + name + ", and will try again: " + e);
+            return false;
+        }
+    }
+
+    private interface Attempt {
+        boolean isFinished() throws IOException, InterruptedException;
+    }
+}

@@ -1,0 +1,152 @@
+package io.stele.server.lifecycle;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.join.MemberConnection;
+import io.stele.server.join.MemberConnection.MemberList;
+import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.Sighting;
+import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.Survey;
+import io.stele.transport.PrintableText;
+import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerDialer;
+import io.stele.transport.tls.NamelessCertificates;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsSettings;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the peer port of every pod for its member list, which needs no user. An open port proves nothing: a service mesh
+ * accepts every connection, and a stale name may lead to another cluster. So only a member that answers under the pod's
+ * name counts.
+ */
+public final class Surveyor {
+    private static final Logger LOG = LoggerFactory.getLogger(Surveyor.class);
+    private static final int TIMEOUT_MS = 3_000;
+
+    /** For all requests to one pod. It also bounds the name lookup, which has no timeout of its own. */
+    private static final long POD_TIMEOUT_MS = 12_000;
+
+    private final Roster roster;
+    private final PeerDialer dialer;
+    private final Map<Long, List<String>> clientUrls = new ConcurrentHashMap<>();
+
+    /** Throws {@link io.stele.transport.tls.TlsException} if a file cannot be used. */
+    public Surveyor(Roster roster, TlsSettings peerTls) {
+        this.roster = roster;
+        boolean needsTls =
+                roster.pods().stream().anyMatch(pod -> pod.peerUrls().get(0).isTls());
+        dialer = needsTls ? tlsDialer(peerTls) : new PeerDialer(null);
+    }
+
+    static PeerDialer tlsDialer(TlsSettings settings) {
+        NamelessCertificates.install();
+        boolean isSelfSigned = settings.autoTls() && settings.certFile() == null;
+        return new PeerDialer(TlsContext.forClient(
+                isSelfSigned ? TlsSettings.builder().insecureSkipVerify(true).build() : settings));
+    }
+
+    public Roster roster() {
+        return roster;
+    }
+
+    /** Asks all pods at once. */
+    public Survey survey() {
+        return surveyWithout(ListedMember.NO_POD);
+    }
+
+    /** For a pod that knows that its own member is not running. */
+    Survey surveyWithout(int self) {
+        List<CompletableFuture<Sighting>> sightings = new ArrayList<>();
+        for (int i = 0; i < roster.pods().size(); i++) {
+            int pod = i;
+            String name = roster.name(pod);
+            sightings.add(
+                    pod == self
+                            ? CompletableFuture.completedFuture(Sighting.without(name, State.NO_MEMBER, ""))
+                            : CompletableFuture.supplyAsync(() -> look(pod), task -> Daemons.start("survey", task))
+                                    .completeOnTimeout(
+                                            Sighting.without(name, State.SILENT, "timed out"),
+                                            POD_TIMEOUT_MS,
+                                            TimeUnit.MILLISECONDS));
+        }
+        return new Survey(sightings.stream().map(CompletableFuture::join).toList(), roster.replicas());
+    }
+
+    /** The client URLs that a member has published, as of the last survey in which it answered. */
+    List<String> clientUrls(long memberId) {
+        return clientUrls.getOrDefault(memberId, List.of());
+    }
+
+    static PeerAddress address(ListenUrl url) {
+        return new PeerAddress(url.host(), url.port(), url.isTls());
+    }
+
+    private Sighting look(int pod) {
+        String name = roster.name(pod);
+        try {
+            InetAddress.getAllByName(roster.url(pod).host());
+        } catch (UnknownHostException e) {
+            // Java reports EAI_AGAIN only as text, which bin/stele keeps in English.
+            return String.valueOf(e.getMessage()).contains("Temporary failure")
+                    ? Sighting.without(name, State.SILENT, "DNS does not answer")
+                    : Sighting.without(name, State.NO_ADDRESS, "unknown host");
+        }
+        try (MemberConnection member = MemberConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
+            return ask(pod, member);
+        } catch (ConnectException e) {
+            return Sighting.without(name, State.NO_MEMBER, "");
+        } catch (IOException | IndexOutOfBoundsException e) {
+            return Sighting.without(name, State.SILENT, PrintableText.of(MemberConnection.describe(e)));
+        }
+    }
+
+    private Sighting ask(int pod, MemberConnection member) throws IOException {
+        String name = roster.name(pod);
+        long commitIndex = member.commitIndex();
+        MemberList list = listOrNull(member, false);
+        MemberList confirmed = list == null || list.leaderId() == 0 ? null : listOrNull(member, true);
+        list = confirmed == null ? list : confirmed;
+        boolean isOwn = member.memberName().equals(name);
+        List<ListedMember> listed = new ArrayList<>();
+        for (MemberRecord record : list == null ? List.<MemberRecord>of() : list.members()) {
+            long id = record.memberId();
+            int listedPod = roster.podOf(record.peerUrls());
+            listed.add(new ListedMember(
+                    id, listedPod, list.voterIds().contains(id), !record.name().isEmpty()));
+            if (id == member.memberId()) {
+                isOwn &= listedPod == pod;
+                clientUrls.put(id, record.clientUrls());
+            }
+        }
+        if (!isOwn) {
+            return Sighting.without(name, State.SILENT, "a member with another name or peer URL has its address");
+        }
+        // A member that was just removed may still get an answer from its former leader.
+        boolean hasQuorum = confirmed != null && listed.stream().anyMatch(each -> each.id() == member.memberId());
+        State state = hasQuorum ? State.QUORUM : State.NO_QUORUM;
+        return new Sighting(name, state, member.clusterId(), member.memberId(), commitIndex, listed, "");
+    }
+
+    /** A fenced member refuses any list, and one without a quorum refuses a linearizable list or does not reply. */
+    private static MemberList listOrNull(MemberConnection member, boolean linearizable) {
+        try {
+            return member.members(linearizable);
+        } catch (IOException e) {
+            LOG.debug("no member list from {}: {}", PrintableText.of(member.memberName()), e.toString());
+            return null;
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.stele.server.lifecycle.rules;
+
+import java.util.List;
+
+/**
+ * An operator's request that one pod begins a new cluster, once.
+ *
+ * @param lostPods names of the pods that the operator has declared lost for good
+ * @param isExpired whether it is too old to be meant for the present outage
+ */
+public record RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpired) {
+    /** Where the new cluster's data comes from. */
+    public enum Kind {
+        /** The pod's own data. */
+        RECOVER,
+        /** A data directory that was restored beside the pod's own. */
+        RESTORE
+    }
+
+    public RecoveryRequest {
+        lostPods = List.copyOf(lostPods);
+    }
+}

@@ -1,0 +1,120 @@
+package io.stele.server.lifecycle.rules;
+
+import io.stele.server.lifecycle.rules.Sighting.State;
+import java.util.List;
+
+/**
+ * Decides the next step before an upgrade or rollback: the first {@code replicas} pods become the members, and a
+ * rolling restart is allowed only if the quorum survives it. The caller repeats it until {@link Action#DONE}, and fails
+ * if it has to wait for too long.
+ */
+public final class ResizeRule {
+    /** The steps. */
+    public enum Action {
+        /** The upgrade may go on. */
+        DONE,
+        /** The upgrade must not go on yet. */
+        WAIT,
+        /** Add the pod as a learner that the leader promotes. */
+        ADD,
+        /** Remove the pod's member. */
+        REMOVE
+    }
+
+    /**
+     * A step, and its reason for the log.
+     *
+     * @param pod the pod to add or remove
+     */
+    public record Step(Action action, int pod, String reason) {}
+
+    private ResizeRule() {}
+
+    /**
+     * The next step.
+     *
+     * @param previousReplicas the number of pods before the upgrade
+     * @param restartsPods whether the upgrade restarts each pod, from the last to the first
+     */
+    public static Step decide(Survey survey, int previousReplicas, boolean restartsPods) {
+        Sighting quorum = survey.quorum();
+        if (quorum == null) {
+            return withoutQuorum(survey, previousReplicas);
+        }
+        if (survey.conflict() != null) {
+            return step(Action.WAIT, survey.conflict());
+        }
+        // Adding a pod that exists already is right even if the upgrade is then refused. The other changes are not.
+        Step repair = addition(survey, Math.min(previousReplicas, survey.replicas()));
+        if (repair != null) {
+            return repair;
+        }
+        String danger = restartsPods ? dangerOfRestarts(survey) : null;
+        if (danger != null) {
+            return step(Action.WAIT, danger);
+        }
+        for (int pod = survey.pods().size() - 1; pod >= survey.replicas(); pod--) {
+            if (quorum.listedAt(pod) != null) {
+                return new Step(
+                        Action.REMOVE, pod, "removing " + survey.pod(pod).name());
+            }
+        }
+        Step growth = addition(survey, survey.replicas());
+        return growth != null ? growth : step(Action.DONE, "the first " + survey.replicas() + " pods are the members");
+    }
+
+    private static Step withoutQuorum(Survey survey, int previousReplicas) {
+        List<Sighting> silent = survey.concerned(pod -> pod.state() == State.SILENT);
+        if (!silent.isEmpty()) {
+            return step(Action.WAIT, "no quorum answers, and these pods cannot be reached: " + Survey.describe(silent));
+        }
+        if (survey.mayElect()) {
+            return step(Action.WAIT, "a majority of the voters runs, but has not elected a leader");
+        }
+        return previousReplicas == survey.replicas()
+                ? step(Action.DONE, "the cluster is down, so the upgrade cannot cost its quorum and may repair it")
+                : step(Action.WAIT, "changing the number of members needs a quorum, and the cluster has none");
+    }
+
+    private static Step addition(Survey survey, int podCount) {
+        for (int pod = 0; pod < podCount; pod++) {
+            if (survey.quorum().listedAt(pod) == null) {
+                return new Step(Action.ADD, pod, "adding " + survey.pod(pod).name());
+            }
+        }
+        return null;
+    }
+
+    /**
+     * A pod is stopped only once all later pods are ready, which makes them serving voters. The earlier pods are as
+     * they are now. A single member cannot be restarted without an outage.
+     */
+    private static String dangerOfRestarts(Survey survey) {
+        Sighting quorum = survey.quorum();
+        int replicas = survey.replicas();
+        for (int i = replicas - 1; i >= 0 && replicas > 1; i--) {
+            int stopped = i;
+            int laterCount = replicas - 1 - stopped;
+            int voterCount = laterCount + Survey.voterCount(quorum, pod -> pod <= stopped);
+            int leftCount =
+                    laterCount + Survey.voterCount(quorum, pod -> pod < stopped && survey.isServing(quorum, pod));
+            if (survey.isServing(quorum, stopped) && leftCount <= voterCount / 2) {
+                List<Sighting> absent = survey.pods().subList(0, stopped).stream()
+                        .filter(pod -> !isServingVoter(quorum, pod))
+                        .toList();
+                return "restarting " + survey.pod(stopped).name() + " would cost the quorum, because these pods are"
+                        + " not serving voters: " + Survey.describe(absent);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isServingVoter(Sighting quorum, Sighting pod) {
+        return pod.state() == State.QUORUM
+                && quorum.members().stream().anyMatch(member -> member.id() == pod.memberId() && member.isVoter());
+    }
+
+    private static Step step(Action action, String reason) {
+        return new Step(action, ListedMember.NO_POD, reason);
+    }
+}

@@ -1,0 +1,75 @@
+package io.stele.server.lifecycle.rules;
+
+import java.util.List;
+
+/**
+ * What one pod's peer port showed.
+ *
+ * @param clusterId 0 unless a member answered, as are the next two
+ * @param members the answering member's list; empty if it has no state yet
+ * @param failure why the pod is {@link State#SILENT}, for messages
+ */
+public record Sighting(
+        String name,
+        State state,
+        long clusterId,
+        long memberId,
+        long commitIndex,
+        List<ListedMember> members,
+        String failure) {
+    /** The outcomes of a request for the member list. */
+    public enum State {
+        /** The name does not resolve: the pod does not exist, or DNS fails. */
+        NO_ADDRESS,
+        /** Nothing answered, or something other than this pod's member. A quorum may be behind it. */
+        SILENT,
+        /** The host refused the connection, so no member runs there. */
+        NO_MEMBER,
+        /** A member answered, but no quorum confirmed its list. */
+        NO_QUORUM,
+        /** A member answered with a list that a quorum confirmed. */
+        QUORUM
+    }
+
+    public Sighting {
+        members = List.copyOf(members);
+    }
+
+    /** A pod in which no member answered. */
+    public static Sighting without(String name, State state, String failure) {
+        return new Sighting(name, state, 0, 0, 0, List.of(), failure);
+    }
+
+    public boolean hasMember() {
+        return state == State.NO_QUORUM || state == State.QUORUM;
+    }
+
+    /** The member that this list has for a pod, or null. */
+    public ListedMember listedAt(int pod) {
+        for (ListedMember member : members) {
+            if (member.pod() == pod) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** Whether this list has the member. */
+    public boolean lists(long otherClusterId, long otherMemberId) {
+        for (ListedMember member : members) {
+            if (member.id() == otherMemberId) {
+                return clusterId == otherClusterId;
+            }
+        }
+        return false;
+    }
+
+    /** How many voters of this list form a quorum. */
+    int majority() {
+        int voterCount = 0;
+        for (ListedMember member : members) {
+            voterCount += member.isVoter() ? 1 : 0;
+        }
+        return voterCount / 2 + 1;
+    }
+}

@@ -1,0 +1,95 @@
+package io.stele.server.lifecycle.rules;
+
+import io.stele.server.lifecycle.rules.Sighting.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+
+/**
+ * What all pods of the roster showed at about the same time.
+ *
+ * @param replicas how many of them, from the first, should be members
+ */
+public record Survey(List<Sighting> pods, int replicas) {
+    public Survey {
+        pods = List.copyOf(pods);
+    }
+
+    public Sighting pod(int pod) {
+        return pods.get(pod);
+    }
+
+    /** The first answer that a quorum confirmed, or null. */
+    public Sighting quorum() {
+        for (Sighting pod : pods) {
+            if (pod.state() == State.QUORUM) {
+                return pod;
+            }
+        }
+        return null;
+    }
+
+    public boolean hasMember() {
+        return pods.stream().anyMatch(Sighting::hasMember);
+    }
+
+    /** Names two pods whose quorums are of different clusters; null if there are none. */
+    String conflict() {
+        for (Sighting one : pods) {
+            for (Sighting other : pods) {
+                if (one.state() == State.QUORUM
+                        && other.state() == State.QUORUM
+                        && !one.lists(other.clusterId(), other.memberId())) {
+                    return one.name() + " and " + other.name() + " serve in different clusters; stop the members of"
+                            + " the cluster that you do not want, and delete their data";
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether a pod has a member of this list, and a quorum confirmed that member's answer. */
+    boolean isServing(Sighting list, int pod) {
+        return pod(pod).state() == State.QUORUM && isRunning(list, pod);
+    }
+
+    boolean isRunning(Sighting list, int pod) {
+        return pod(pod).hasMember() && list.lists(pod(pod).clusterId(), pod(pod).memberId());
+    }
+
+    /** How many voters of a list are in pods that pass the test. */
+    static int voterCount(Sighting list, IntPredicate test) {
+        int count = 0;
+        for (ListedMember member : list.members()) {
+            count += member.isVoter() && member.pod() != ListedMember.NO_POD && test.test(member.pod()) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** Whether the running members are a majority of some member's list, so that an election may be under way. */
+    boolean mayElect() {
+        return pods.stream().anyMatch(list -> voterCount(list, pod -> isRunning(list, pod)) >= list.majority());
+    }
+
+    /** The pods that pass the test, among those that should be members or that some member lists. */
+    List<Sighting> concerned(Predicate<Sighting> test) {
+        List<Sighting> found = new ArrayList<>();
+        for (int i = 0; i < pods.size(); i++) {
+            int pod = i;
+            if (test.test(pod(pod)) && (pod < replicas || pods.stream().anyMatch(list -> list.listedAt(pod) != null))) {
+                found.add(pod(pod));
+            }
+        }
+        return found;
+    }
+
+    /** Their names, each with its failure if it has one. */
+    static String describe(List<Sighting> sightings) {
+        List<String> parts = new ArrayList<>();
+        for (Sighting each : sightings) {
+            parts.add(each.failure().isEmpty() ? each.name() : each.name() + " (" + each.failure() + ")");
+        }
+        return String.join(", ", parts);
+    }
+}

@@ -1,0 +1,21 @@
+package io.stele.server.lifecycle.rules;
+
+/** A behaviour of the shell scripts of chart 0.4.0, which the model can take on to show that the check finds it. */
+enum OldFault {
+    /** A rollback runs the bootstrap Job of the revision that it returns to. */
+    ROLLBACK_REPEATS_BOOTSTRAP,
+    /** Each upgrade runs the bootstrap Job while the value "always" stays. */
+    ALWAYS_STAYS,
+    /** Kubernetes replaces a pod of the bootstrap Job that has failed. */
+    BOOTSTRAP_JOB_IS_RETRIED,
+    /** Behind a service mesh, the bootstrap Job takes an open port for a member. */
+    OPEN_PORT_IS_A_MEMBER,
+    /** The file force-new-cluster stays until the next start, which follows it whatever the pod sees. */
+    FILE_FORCES_UNCHECKED,
+    /** Neither the hook nor the pod asks whether the quorum can spare a member. */
+    RESTARTS_UNCHECKED,
+    /** The hook succeeds after a failure, unless the number of replicas changes. */
+    HOOK_HIDES_FAILURE,
+    /** A member of the old cluster keeps running after a restore, so its pod never joins. */
+    SURVIVOR_KEEPS_RUNNING
+}

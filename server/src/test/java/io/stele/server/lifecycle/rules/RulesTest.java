@@ -1,0 +1,106 @@
+package io.stele.server.lifecycle.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
+import io.stele.server.lifecycle.rules.Sighting.State;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What the model check does not ask: that the rules also allow what is safe, and cases beyond its depth. */
+class RulesTest {
+    @Test
+    void shouldNotTakeVolumesThatWereEmptyInTurnForAnEmptyCluster() {
+        BootstrapPermit permit = BootstrapPermit.open(2, 10).onReport(1, 7, 0);
+        long roundOfPod1 = permit.round(); // pod 1 then joins the cluster, and pod 0 loses its volume
+        permit = permit.onReport(0, 5, 0);
+        permit = permit.onReport(1, 7, roundOfPod1).onReport(0, 5, permit.round());
+        assertEquals(0, permit.holder());
+
+        permit = permit.onReport(1, 7, permit.round()).onReport(0, 5, permit.round());
+        assertEquals(5, permit.holder());
+    }
+
+    @Test
+    void shouldGiveThePermitToOneProcessOnly() {
+        BootstrapPermit permit = BootstrapPermit.open(1, 10).onReport(0, 5, 0);
+        permit = permit.onReport(0, 5, permit.round()).onReport(0, 6, 0);
+        permit = permit.onReport(0, 6, permit.round());
+        assertEquals(5, permit.holder());
+        assertTrue(permit.isWasted());
+    }
+
+    @Test
+    void shouldAllowExactlyTheRestartsThatKeepTheQuorum() {
+        for (String pods : List.of("Q", "QQQ", "QQ-", "-QQQQ", "QQQ--", "Q-QQQ")) {
+            assertEquals(ResizeRule.Action.DONE, upgrade(pods, true), pods);
+        }
+        for (String pods : List.of("-QQ", "Q-Q", "?QQ", "--QQQ", "Q-Q-Q")) {
+            assertEquals(ResizeRule.Action.WAIT, upgrade(pods, true), pods);
+            assertEquals(ResizeRule.Action.DONE, upgrade(pods, false), pods);
+        }
+    }
+
+    @Test
+    void shouldLetAnUpgradeRepairOnlyAClusterThatIsKnownToBeDown() {
+        assertEquals(ResizeRule.Action.DONE, upgrade("--m", true));
+        assertEquals(ResizeRule.Action.DONE, upgrade("-xx", true));
+        assertEquals(ResizeRule.Action.WAIT, upgrade("???", true));
+        assertEquals(ResizeRule.Action.WAIT, upgrade("-mm", true));
+        assertEquals(
+                ResizeRule.Action.WAIT,
+                ResizeRule.decide(survey("---"), 1, false).action());
+    }
+
+    @Test
+    void shouldStopUnlessTheQuorumNeedsTheMemberAndTheOthersStay() {
+        assertNull(StopRule.obstacle(2, survey("QQQ"), Set.of()));
+        assertNull(StopRule.obstacle(2, survey("--m"), Set.of()));
+        assertNull(StopRule.obstacle(0, survey("Q"), Set.of()));
+        assertNotNull(StopRule.obstacle(2, survey("-QQ"), Set.of()));
+        assertNotNull(StopRule.obstacle(2, survey("-mm"), Set.of()));
+        assertNull(StopRule.obstacle(2, survey("-QQ"), Set.of(1)));
+    }
+
+    @Test
+    void shouldRecoverOnlyWhenNoQuorumCanRunAndFromTheNewestData() {
+        assertNull(recovery(2, "--m"));
+        assertNull(recovery(2, "?xm", "p0", "p1"));
+        assertNull(recovery(4, "---mm"));
+        assertNull(recovery(3, "---mm", "p4"));
+        assertTrue(recovery(3, "---mm").startsWith("p4 has newer data"));
+        assertTrue(recovery(2, "?xm", "p0").contains("do not answer: p1;"));
+        assertTrue(recovery(2, "-m-").contains("should elect a leader"));
+        assertTrue(recovery(2, "QQm", "p0", "p1").startsWith("p0 serves with a quorum"));
+    }
+
+    private static ResizeRule.Action upgrade(String pods, boolean restartsPods) {
+        return ResizeRule.decide(survey(pods), pods.length(), restartsPods).action();
+    }
+
+    private static String recovery(int self, String pods, String... lost) {
+        return RecoveryRule.refusal(new RecoveryRequest(Kind.RECOVER, List.of(lost), false), self, true, survey(pods));
+    }
+
+    /** Voters, each newer than the last: Q has a quorum, m has none, - does not run, x has no address, ? is silent. */
+    private static Survey survey(String pods) {
+        List<ListedMember> members = IntStream.range(0, pods.length())
+                .mapToObj(pod -> new ListedMember(pod + 1, pod, true, true))
+                .toList();
+        List<Sighting> sightings = IntStream.range(0, pods.length())
+                .mapToObj(pod -> switch (pods.charAt(pod)) {
+                    case 'Q' -> new Sighting("p" + pod, State.QUORUM, 9, pod + 1, pod, members, "");
+                    case 'm' -> new Sighting("p" + pod, State.NO_QUORUM, 9, pod + 1, pod, members, "");
+                    case '-' -> Sighting.without("p" + pod, State.NO_MEMBER, "");
+                    case 'x' -> Sighting.without("p" + pod, State.NO_ADDRESS, "");
+                    default -> Sighting.without("p" + pod, State.SILENT, "");
+                })
+                .toList();
+        return new Survey(sightings, pods.length());
+    }
+}

@@ -1,0 +1,352 @@
+package io.stele.server.lifecycle.rules;
+
+import io.stele.server.lifecycle.rules.Sighting.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * One state of a release: its pods, volumes, network, Helm history and Jobs, and every cluster that was ever begun.
+ * Raft is taken as correct: a cluster has one member list, and serves where a majority of its voters is connected.
+ * Sets of pods are bit masks.
+ */
+final class World {
+    /** The observer that is not a member's pod. It is on the near side of a partition. */
+    static final int JOB = -1;
+
+    private static final List<String> NAMES = List.of("p0", "p1", "p2", "p3", "p4");
+
+    /** Where a pod's name leads. */
+    enum Dns {
+        RIGHT,
+        NOWHERE,
+        CLOSED_PORT,
+        FOREIGN_MEMBER
+    }
+
+    /** A pod and its volume. */
+    static final class Pod implements Cloneable {
+        boolean isRunning;
+        boolean isFar;
+        boolean isOutdated;
+        Dns dns = Dns.RIGHT;
+        long bootId = 1;
+        long seenRound;
+
+        /** The position of the data's cluster in {@link #clusters}; -1 without data. */
+        int cluster = -1;
+
+        long memberId;
+        boolean hasState;
+        boolean hasPermit;
+        boolean invites;
+        int invited;
+        RecoveryRequest request;
+        boolean isRequestUrgent;
+
+        /** Known only to the check: whether the permit or the request stands for an operator's act. */
+        boolean isPermitMeant;
+
+        boolean isRequestMeant;
+
+        void erase() {
+            cluster = -1;
+            memberId = 0;
+            hasState = false;
+            hasPermit = false;
+            isPermitMeant = false;
+            invites = false;
+        }
+
+        void dropRequest() {
+            request = null;
+            isRequestUrgent = false;
+            isRequestMeant = false;
+        }
+
+        Pod copy() {
+            try {
+                return (Pod) clone();
+            } catch (CloneNotSupportedException e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    /** A member list, with the ID of the member in each pod, or 0. */
+    static final class Cluster {
+        long id;
+        long[] memberIds;
+        int voters;
+        int started;
+
+        /** The ID that each pod's member had last, so that IDs do not depend on the order of additions. */
+        long[] lastIds;
+
+        Cluster copy() {
+            Cluster copy = new Cluster();
+            copy.id = id;
+            copy.memberIds = memberIds.clone();
+            copy.voters = voters;
+            copy.started = started;
+            copy.lastIds = lastIds.clone();
+            return copy;
+        }
+
+        long newId(int pod) {
+            lastIds[pod] += lastIds.length;
+            return lastIds[pod];
+        }
+
+        boolean isVoter(int pod) {
+            return (voters >> pod & 1) != 0;
+        }
+
+        int majority() {
+            return Integer.bitCount(voters) / 2 + 1;
+        }
+    }
+
+    /** One revision of the release. */
+    record Revision(int replicas, int template, boolean isAlways, boolean hasBootstrapJob) {}
+
+    /**
+     * An upgrade or rollback whose hook runs.
+     *
+     * @param grantsPermit whether it will create the permit for its bootstrap Job
+     * @param isMeant whether the operator means it to bootstrap
+     */
+    record Operation(Revision target, boolean grantsPermit, boolean isMeant) {}
+
+    /**
+     * The running bootstrap Job.
+     *
+     * @param olderClusterCount how many clusters had been begun when it started
+     */
+    record Job(BootstrapPermit permit, boolean isMeant, int olderClusterCount) {}
+
+    Pod[] pods;
+    List<Cluster> clusters = new ArrayList<>();
+    List<Revision> history = List.of();
+    Operation operation;
+    Job job;
+
+    /** Whether a cluster must serve in the end, if no more faults or acts follow. */
+    boolean owesCluster;
+
+    World(int podCount) {
+        pods = new Pod[podCount];
+        for (int i = 0; i < podCount; i++) {
+            pods[i] = new Pod();
+        }
+    }
+
+    World copy() {
+        World copy = new World(0);
+        copy.pods = new Pod[pods.length];
+        for (int i = 0; i < pods.length; i++) {
+            copy.pods[i] = pods[i].copy();
+        }
+        clusters.forEach(cluster -> copy.clusters.add(cluster.copy()));
+        copy.history = history;
+        copy.operation = operation;
+        copy.job = job;
+        copy.owesCluster = owesCluster;
+        return copy;
+    }
+
+    static String name(int pod) {
+        return NAMES.get(pod);
+    }
+
+    Revision revision() {
+        return history.get(history.size() - 1);
+    }
+
+    int replicas() {
+        return revision().replicas();
+    }
+
+    void restart(int pod) {
+        pods[pod].isRunning = false;
+        pods[pod].isOutdated = false;
+        pods[pod].seenRound = 0;
+        pods[pod].invited = 0;
+        pods[pod].bootId += job == null ? 0 : 1;
+    }
+
+    void startJob(boolean isMeant) {
+        endJob();
+        job = new Job(BootstrapPermit.open(replicas(), 1), isMeant, clusters.size());
+    }
+
+    void endJob() {
+        job = null;
+        for (Pod pod : pods) {
+            pod.bootId = 1;
+            pod.seenRound = 0;
+        }
+    }
+
+    // ---- the truth
+
+    /** Whether the pod's volume holds the member that its cluster lists there. */
+    boolean isListed(int pod) {
+        return pods[pod].cluster >= 0 && clusters.get(pods[pod].cluster).memberIds[pod] == pods[pod].memberId;
+    }
+
+    int voterCount(int cluster, IntPredicate test) {
+        int count = 0;
+        for (int pod = 0; pod < replicas(); pod++) {
+            boolean isVoter = pods[pod].cluster == cluster
+                    && pods[pod].hasState
+                    && isListed(pod)
+                    && clusters.get(cluster).isVoter(pod);
+            count += isVoter && test.test(pod) ? 1 : 0;
+        }
+        return count;
+    }
+
+    int connectedCount(int cluster, boolean isFar) {
+        return voterCount(cluster, pod -> pods[pod].isRunning && pods[pod].isFar == isFar);
+    }
+
+    boolean serves(int cluster, boolean isFar) {
+        return connectedCount(cluster, isFar) >= clusters.get(cluster).majority();
+    }
+
+    boolean serves(int cluster) {
+        return serves(cluster, false) || serves(cluster, true);
+    }
+
+    /** Whether the pod's member runs, and is connected to a quorum that lists it. */
+    boolean isLed(int pod) {
+        return pods[pod].isRunning && isListed(pod) && serves(pods[pod].cluster, pods[pod].isFar);
+    }
+
+    boolean isReady(int pod) {
+        return isLed(pod)
+                && pods[pod].hasState
+                && clusters.get(pods[pod].cluster).isVoter(pod);
+    }
+
+    /** Whether a member serves under a name that leads to it. No rule can see a quorum whose names are all stale. */
+    boolean isInDns(int cluster) {
+        for (int pod = 0; pod < replicas(); pod++) {
+            if (pods[pod].cluster == cluster && isReady(pod) && pods[pod].dns == Dns.RIGHT) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean hasQuorumOfVolumes() {
+        for (int cluster = 0; cluster < clusters.size(); cluster++) {
+            if (voterCount(cluster, pod -> true) >= clusters.get(cluster).majority()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // ---- what a pod or Job observes
+
+    VolumeState volume(int self) {
+        Pod pod = pods[self];
+        long clusterId = pod.cluster < 0 ? 0 : clusters.get(pod.cluster).id;
+        return new VolumeState(pod.cluster >= 0, clusterId, pod.memberId, pod.hasPermit, pod.request);
+    }
+
+    Survey survey(int observer, int wantedReplicas) {
+        List<Sighting> sightings = new ArrayList<>(pods.length);
+        for (int pod = 0; pod < pods.length; pod++) {
+            sightings.add(sighting(observer, pod));
+        }
+        return new Survey(sightings, wantedReplicas);
+    }
+
+    private Sighting sighting(int observer, int number) {
+        Pod pod = pods[number];
+        State absence = null;
+        if (number == observer && !pod.isRunning) {
+            absence = State.NO_MEMBER;
+        } else if (number >= replicas() || pod.dns == Dns.NOWHERE) {
+            absence = State.NO_ADDRESS;
+        } else if (pod.dns == Dns.CLOSED_PORT) {
+            absence = State.NO_MEMBER;
+        } else if (pod.dns == Dns.FOREIGN_MEMBER || pod.isFar != (observer != JOB && pods[observer].isFar)) {
+            absence = State.SILENT;
+        } else if (!pod.isRunning) {
+            absence = State.NO_MEMBER;
+        }
+        if (absence != null) {
+            return Sighting.without(name(number), absence, "");
+        }
+        Cluster cluster = clusters.get(pod.cluster);
+        List<ListedMember> members = new ArrayList<>();
+        for (int i = 0; i < pods.length && pod.hasState; i++) {
+            if (cluster.memberIds[i] != 0) {
+                members.add(
+                        new ListedMember(cluster.memberIds[i], i, cluster.isVoter(i), (cluster.started >> i & 1) != 0));
+            }
+        }
+        State state = pod.hasState && isLed(number) ? State.QUORUM : State.NO_QUORUM;
+        return new Sighting(name(number), state, cluster.id, pod.memberId, 0, members, "");
+    }
+
+    /** Equal for two states if they are the same, except in the values of boot IDs and rounds. */
+    String key() {
+        StringBuilder key = new StringBuilder(96);
+        for (Pod pod : pods) {
+            key.append(bits(pod.isRunning, pod.isFar, pod.isOutdated, pod.hasState, pod.hasPermit, pod.invites))
+                    .append(bits(pod.isRequestUrgent, pod.isPermitMeant, pod.isRequestMeant))
+                    .append(pod.dns.name().charAt(0))
+                    .append((char) pod.invited)
+                    .append((char) (pod.cluster + 1))
+                    .append((char) pod.memberId);
+            if (pod.request != null) {
+                key.append(pod.request.kind()).append(pod.request.lostPods());
+                key.append(bits(pod.request.isExpired()));
+            }
+        }
+        for (Cluster cluster : clusters) {
+            key.append('c').append((char) cluster.id).append((char) cluster.voters);
+            key.append((char) cluster.started);
+            for (int pod = 0; pod < pods.length; pod++) {
+                key.append((char) cluster.memberIds[pod]).append((char) cluster.lastIds[pod]);
+            }
+        }
+        history.forEach(revision -> append(key.append('r'), revision));
+        if (operation != null) {
+            append(key.append('o').append(bits(operation.grantsPermit(), operation.isMeant())), operation.target());
+        }
+        if (job != null) {
+            BootstrapPermit permit = job.permit();
+            key.append('j').append(bits(job.isMeant())).append((char) job.olderClusterCount());
+            key.append(bits(permit.holder() == 0, permit.holder() == pods[0].bootId, permit.isWasted()));
+            for (int i = 0; i < permit.bootIds().size() && permit.holder() == 0; i++) {
+                long bootId = permit.bootIds().get(i);
+                key.append(bits(
+                        bootId == 0,
+                        bootId == pods[i].bootId,
+                        permit.confirmed().get(i)));
+                key.append(bits(
+                        pods[i].seenRound == permit.round() && !permit.bootIds().contains(0L)));
+            }
+        }
+        return key.append(bits(owesCluster)).toString();
+    }
+
+    private static void append(StringBuilder key, Revision revision) {
+        key.append((char) revision.replicas()).append((char) revision.template());
+        key.append(bits(revision.isAlways(), revision.hasBootstrapJob()));
+    }
+
+    private static char bits(boolean... flags) {
+        int bits = 0;
+        for (boolean flag : flags) {
+            bits = bits << 1 | (flag ? 1 : 0);
+        }
+        return (char) bits;
+    }
+}
