@@ -4,13 +4,16 @@
 
 Runs the command of each pod in the namespace "default" as process 1 of its own namespaces: as its user, with its
 variables and volumes, at a new address on the bridge "switch", and with WORK/image as its read-only root. Restarts it,
-sends its probes and reports its status. It pulls no image, schedules nothing and enforces no resource limit.
+sends its probes, runs its preStop hook and reports its status. It pulls no image, schedules nothing and enforces no
+resource limit.
 
     WORK/hosts           the names of headless services and their pods
     WORK/volumes/CLAIM   a link to the claim's files; a new claim of that name is empty
     WORK/offline/POD     while this file exists, the pod's network is down
     WORK/POD.log         the pod's output
     WORK/POD.pid         its process
+    WORK/POD.exec        runs its arguments in the pod, as `kubectl exec` would
+    WORK/image-TAG       if it exists: the directory in the image with the commands of that image tag
 """
 import base64
 import itertools
@@ -95,7 +98,8 @@ class Pod:
             self.is_online = is_online
 
     def variables(self):
-        variables = {"PATH": os.environ["IMAGE_PATH"]}
+        tag = WORK / ("image-" + self.container["image"].rpartition(":")[2])
+        variables = {"PATH": (tag.read_text().strip() + ":" if tag.exists() else "") + os.environ["IMAGE_PATH"]}
         for source in self.container.get("envFrom", []):
             variables.update({key: value.decode() for key, value in secret(source["secretRef"]["name"]).items()})
         for variable in self.container["env"]:
@@ -107,7 +111,10 @@ class Pod:
             elif kind == "secretKeyRef":
                 value = secret(source["name"])[source["key"]].decode()
             else:
-                value = api("configmaps/" + source["name"])["data"][source["key"]]
+                data = (api("configmaps/" + source["name"]) or {}).get("data", {})
+                if source["key"] not in data and source.get("optional"):
+                    continue
+                value = data[source["key"]]
             variables[variable["name"]] = value
         return variables
 
@@ -135,7 +142,7 @@ class Pod:
             file.chmod(mode)
         return directory
 
-    def start(self, volumes):
+    def start(self, volumes, variables):
         steps = [["mount", "-t", "proc", "proc", f"{IMAGE}/proc"]]
         for mount in self.container["volumeMounts"]:
             target = f"{IMAGE}{mount['mountPath']}"
@@ -143,7 +150,6 @@ class Pod:
             options = "bind,ro" if mount.get("readOnly") else "bind"
             steps.append(["mount", "-o", options, str(volumes[mount["name"]]), target])
         steps.append(["mount", "-o", "remount,bind,ro", str(IMAGE)])
-        variables = self.variables()
         command = [expand(word, variables) for word in self.container["command"] + self.container.get("args", [])]
         # Changing the user clears the signal that ends the pod with this program, so setpriv sets it again.
         steps.append(["exec", "chroot", "--userspec=%d:%d" % self.user, str(IMAGE)]
@@ -196,14 +202,23 @@ class Pod:
                     del probes[kind]
 
     def run_container(self, volumes):
-        process = self.start(volumes)
+        variables = self.variables()
+        process = self.start(volumes, variables)
         children = Path(f"/proc/{process.pid}/task/{process.pid}/children")
         while not (child := children.read_text().strip()) and process.poll() is None:
             time.sleep(0.01)
         (WORK / f"{self.name}.pid").write_text(child)
+        enter = ["nsenter", f"--target={child}", "--mount", "--pid", "--net", "--root", "--wd",
+                 "--setuid=%d" % self.user[0], "--setgid=%d" % self.user[1], "env", "-i"]
+        enter += [f"{name}={value}" for name, value in variables.items()]
+        (WORK / f"{self.name}.exec").write_text(f'exec {shlex.join(enter)} "$@"\n')
         self.log(f"started at {self.address}")
         self.supervise(process)
         deadline = time.monotonic() + self.spec["terminationGracePeriodSeconds"]
+        if process.poll() is None and "lifecycle" in self.container:
+            with open(WORK / f"{self.name}.log", "a") as log:
+                subprocess.run(enter + self.container["lifecycle"]["preStop"]["exec"]["command"],
+                               stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         while process.poll() is None:  # repeated, because process 1 ignores a signal until it has a handler
             is_late = time.monotonic() > deadline
             if is_late:

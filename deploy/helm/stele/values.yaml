@@ -1,3 +1,4 @@
+# docs/kubernetes.md describes installation, TLS, backup, upgrades and recovery.
 # Below, NAME is the name of the StatefulSet: the release's name, followed by "-stele" unless it contains that already.
 
 # The image built from deploy/Containerfile, in a registry that your nodes can reach.
@@ -13,27 +14,11 @@ image:
 # A removed member's volume claim stays until you delete it.
 replicas: 3
 
-# When the Job NAME-bootstrap-* is created: "install" (by `helm install`), "always" (also by `helm upgrade`) or "never".
-# Pod 0 bootstraps a cluster only while that Job runs, and only if every pod reports an empty volume to it. Once a
-# member runs, the Job takes no more reports, adds the other members and ends.
-# Use "always" once to complete an installation that failed before that. To `helm template` and Argo CD, every
-# rendering is an installation: with them, change to "never" once the cluster runs.
-#
-# At any other time, a pod with an empty volume waits for a quorum, and rejoins under its old member ID:
-#
-# * A minority of the volumes is lost. Nothing needs doing. If a volume is gone for good, delete its claim and its pod.
-# * A majority is lost. The cluster stops, because only you can accept that writes may be lost. On the survivor with
-#   the newest data, run `kubectl exec POD -- touch /var/lib/stele/force-new-cluster`, and delete the pod. It returns
-#   as the only member. `helm upgrade --reuse-values` then adds the others again.
-# * All are lost, or you start from a backup with "never". In pod 0, run `stele backup restore` or `stele snapshot
-#   restore` with these flags and a new --initial-cluster-token:
-#     --name NAME-0 --data-dir /var/lib/stele/restored --initial-advertise-peer-urls URL --initial-cluster NAME-0=URL
-#   URL is SCHEME://NAME-0.NAME-headless.NAMESPACE.svc.cluster.local:2380. After `mv -T restored data`, pod 0
-#   starts as the only member. `helm upgrade --reuse-values` then adds the others. The restore has to end within
-#   probes.startupSeconds of the pod's start.
-#
-# A pod whose member was removed and added again, also by `stelectl member replace`, keeps its old data in
-# /var/lib/stele/before-ID until you delete it.
+# What may bootstrap a new, empty cluster, provided that all volumes are empty. A rollback never does.
+#   install   `helm install`
+#   always    also the one `helm upgrade` that changes the value to "always", to complete an installation that failed
+#   never     nothing; use it to install a release into which you restore a backup
+# To `helm template` and Argo CD every rendering is an installation: with them, change to "never" once the cluster runs.
 bootstrap: install
 
 # Secrets with the keys tls.crt, tls.key and ca.crt, as cert-manager writes them. A renewed certificate needs no
@@ -51,7 +36,7 @@ tls:
     # address is not checked against its certificate, because reverse DNS lags behind a pod's new address.
     allowedCN: stele-member
 
-# Credentials of the Jobs that add and remove members. The members' pods need none, also to rejoin.
+# Credentials with which the Jobs change the number of members. Bootstrap, rejoining and recovery need none.
 admin:
   # A Secret with tls.crt and tls.key, for tls.client.requireCertificates. With authentication and no password, its
   # common name must be a user with the root role. Empty: tls.client.secretName, which then needs the usage clientAuth.
@@ -93,7 +78,7 @@ resources:
   limits:
     memory: 2Gi
 
-# Of the bootstrap Job and the hook.
+# Of the bootstrap Job and the upgrade hook.
 jobResources:
   requests:
     cpu: 100m
@@ -114,6 +99,10 @@ probes:
   startupSeconds: 1800
   # A pod restarts if its member has not answered for this many seconds. A missing quorum restarts nothing.
   livenessSeconds: 60
+
+# A pod that is told to stop goes on serving for up to this many seconds while the quorum cannot spare its member.
+# 0: it stops at once.
+stopWaitSeconds: 300
 
 # "required": each member needs a node of its own. "preferred" or "none": members may share one. `affinity` replaces it.
 antiAffinity: required
@@ -140,8 +129,12 @@ service:
 
 # An existing account for the members. No pod calls the Kubernetes API.
 serviceAccountName: ""
+# Of all pods, also those of the Jobs.
 podAnnotations: {}
 podLabels: {}
+# Of the Jobs and their pods, where they override the two above.
+jobAnnotations: {}
+jobLabels: {}
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532

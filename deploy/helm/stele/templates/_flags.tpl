@@ -1,4 +1,4 @@
-{{/* The server's flags, as a YAML list. scripts/member.sh adds the data directory and the initial cluster. */}}
+{{/* The server's flags, as a YAML list. `stele cluster start` adds the data directory and how to find the cluster. */}}
 {{- define "stele.flags" -}}
 {{- $client := include "stele.clientScheme" . -}}
 {{- $peer := include "stele.peerScheme" . -}}
@@ -7,9 +7,8 @@
 - --listen-client-urls={{ $client }}://0.0.0.0:2379
 - --advertise-client-urls={{ $client }}://$(POD_NAME).{{ include "stele.domain" . }}:2379
 - --listen-peer-urls={{ $peer }}://0.0.0.0:2380
-- --initial-advertise-peer-urls={{ $peer }}://$(POD_NAME).{{ include "stele.domain" . }}:2380
 - --listen-metrics-urls=http://0.0.0.0:2381
-{{- /* The hook adds all new members before their pods exist. */}}
+{{- /* All new members are added at once, before their pods exist. */}}
 - --max-learners=6
 {{- if .Values.tls.client.secretName }}
 - --cert-file=/etc/stele/client/tls.crt

@@ -50,7 +50,7 @@ priorityClassName: {{ quote . }}
 {{- end }}
 {{- end }}
 
-{{/* Takes a list of the root context and a script's name. It ends with `env`, which the caller continues. */}}
+{{/* Takes a list of the root context and a command of `stele cluster`. It ends with `env`, which the caller continues. */}}
 {{- define "stele.container" -}}
 {{- $root := first . -}}
 image: {{ printf "%s:%s" $root.Values.image.repository (default $root.Chart.AppVersion $root.Values.image.tag) | quote }}
@@ -61,20 +61,31 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities:
     drop: [ALL]
-command:
-  - bash
-  - -c
-  - |
-    {{- $root.Files.Get "scripts/common.sh" | nindent 4 }}
-    {{- $root.Files.Get (printf "scripts/%s.sh" (last .)) | trim | nindent 4 }}
-  - {{ last . }}
+command: [stele, cluster, {{ last . }}]
 env:
-  - name: CLUSTER_NAME
-    value: {{ include "stele.name" $root | quote }}
-  - name: CLUSTER_DOMAIN
-    value: {{ include "stele.domain" $root }}
-  - name: PEER_SCHEME
-    value: {{ include "stele.peerScheme" $root }}
+  - name: STELE_ROSTER
+    value: {{ include "stele.roster" $root | quote }}
+{{- end }}
+
+{{/* As many pods as `replicas` allows, so that changing it restarts none. */}}
+{{- define "stele.roster" -}}
+{{- range $i := until 7 -}}
+{{- $pod := printf "%s-%d" (include "stele.name" $) $i -}}
+{{ if $i }},{{ end }}{{ $pod }}={{ include "stele.peerScheme" $ }}://{{ $pod }}.{{ include "stele.domain" $ }}:2380
+{{- end -}}
+{{- end }}
+
+{{/* Not empty if Helm talks to a cluster and keeps a history, unlike in `helm template` and Argo CD. */}}
+{{- define "stele.hasHistory" -}}{{ if lookup "v1" "Service" .Release.Namespace "" }}true{{ end }}{{- end }}
+
+{{/* Not empty if this revision may bootstrap. "always" counts once, so that a forgotten value does no harm. */}}
+{{- define "stele.bootstraps" -}}
+{{- $previous := dig "data" "bootstrap" "" (lookup "v1" "ConfigMap" .Release.Namespace (include "stele.name" .)) -}}
+{{- if .Release.IsInstall -}}
+{{ if ne .Values.bootstrap "never" }}true{{ end }}
+{{- else if and (eq .Values.bootstrap "always") (ne $previous "always") -}}
+true
+{{- end -}}
 {{- end }}
 
 {{/* Takes a list of the volume's name and the Secret's. */}}

@@ -1,0 +1,19 @@
+{{- $name := include "stele.name" . -}}
+{{- $hook := dict
+  "helm.sh/hook" "pre-upgrade,pre-rollback"
+  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+  "helm.sh/hook-output-log-policy" "hook-failed" -}}
+{{- /* The hook runs before Helm updates the ConfigMap. */ -}}
+{{- $env := list
+  (include "stele.optionalVariable" (list "STELE_PREVIOUS_REPLICAS" $name "replicas") | fromYaml)
+  (include "stele.optionalVariable" (list "STELE_PREVIOUS_SETTINGS" $name "podTemplate") | fromYaml) -}}
+{{- $args := list (printf "--settings=%s" (include "stele.memberPodHash" .)) -}}
+# A Job that fails stays, with its log, until the next upgrade or rollback.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-resize
+  {{- include "stele.jobMetadata" (list . $hook "resize") | nindent 2 }}
+spec:
+  backoffLimit: 0
+  template: {{- include "stele.jobPod" (dict "root" . "command" "resize" "args" $args "env" $env) | nindent 4 }}
