@@ -41,6 +41,7 @@ public record Access(
         ClientContext context =
                 new ClientContext().endpoints(String.join(",", endpoints)).directCallbacks(true);
         if (usesTls) {
+            ClientTls.allowServerCertificatesWithoutSubject();
             ClientTls tls = caFile == null ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(caFile);
             tls = certFile == null ? tls : tls.withCertificate(certFile, keyFile);
             tls = tls.withNativeProvider(); // BoringSSL, which the gRPC client also uses
@@ -87,6 +88,7 @@ public record Access(
         if (!usesTls) {
             return builder.usePlaintext();
         }
+        ClientTls.allowServerCertificatesWithoutSubject();
         var tls = GrpcSslContexts.forClient();
         if (skipsVerification) {
             tls.trustManager(InsecureTrustManagerFactory.INSTANCE);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.Locale;
 import javax.naming.Context;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -51,7 +52,8 @@ final class AddressNames {
         StringBuilder name = new StringBuilder();
         for (int i = bytes.length - 1; i >= 0; i--) {
             int value = bytes[i] & 0xFF;
-            name.append(bytes.length == 4 ? value + "." : "%x.%x.".formatted(value & 0xF, value >> 4));
+            name.append(
+                    bytes.length == 4 ? value + "." : String.format(Locale.ROOT, "%x.%x.", value & 0xF, value >> 4));
         }
         return name + (bytes.length == 4 ? "in-addr.arpa" : "ip6.arpa");
     }

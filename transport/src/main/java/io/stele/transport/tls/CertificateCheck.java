@@ -7,7 +7,6 @@ import java.net.Socket;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
@@ -26,10 +25,12 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
 
     private final TlsSettings settings;
     private final Supplier<TrustedAuthorities> authorities;
-    private final Supplier<List<X509CRL>> revocations;
+    private final Supplier<List<RevocationList>> revocations;
 
     CertificateCheck(
-            TlsSettings settings, Supplier<TrustedAuthorities> authorities, Supplier<List<X509CRL>> revocations) {
+            TlsSettings settings,
+            Supplier<TrustedAuthorities> authorities,
+            Supplier<List<RevocationList>> revocations) {
         this.settings = settings;
         this.authorities = authorities;
         this.revocations = revocations;
@@ -37,16 +38,12 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
 
     /** As in etcd, the CRL file is trusted as it is: its signature and its dates are not checked. */
     boolean isRevoked(List<X509Certificate> chain) {
-        List<X509CRL> lists = revocations.get();
+        List<RevocationList> lists = revocations.get();
         // A client need not send a revoked intermediate CA that is in the bundle.
         Stream<X509Certificate> issuers =
-                authorities.get().certificates().stream().filter(ca -> isListed(lists, ca));
-        return chain.stream().anyMatch(each -> isListed(lists, each))
+                authorities.get().certificates().stream().filter(ca -> RevocationList.anyRevokes(lists, ca));
+        return chain.stream().anyMatch(each -> RevocationList.anyRevokes(lists, each))
                 || issuers.anyMatch(ca -> chain.stream().anyMatch(each -> Certificates.isSignedBy(each, ca)));
-    }
-
-    private static boolean isListed(List<X509CRL> lists, X509Certificate certificate) {
-        return lists.stream().anyMatch(list -> list.isRevoked(certificate));
     }
 
     private void check(X509Certificate[] chain, boolean isClient) throws CertificateException {

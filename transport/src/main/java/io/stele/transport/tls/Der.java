@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One DER element of a certificate. The JDK has no public parser for name and policy constraints, and the
+ * One DER element of a certificate or CRL. The JDK has no public parser for name and policy constraints, and the
  * client carries no ASN.1 library. Malformed input throws {@link TlsException}.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -67,6 +67,13 @@ record Der(int tag, byte[] content) {
         return new BigInteger(1, content)
                 .min(BigInteger.valueOf(Integer.MAX_VALUE))
                 .intValue();
+    }
+
+    /** A copy with one child replaced. */
+    Der with(int index, Der child) {
+        List<Der> children = children();
+        children.set(index, child);
+        return of(tag, children);
     }
 
     static Der of(int tag, List<Der> children) {

@@ -15,8 +15,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Lets TLS handshakes receive certificates with an empty subject or issuer. Both the JDK and Netty parse the remote
- * end's certificates with the process's first X.509 factory, so only a command may install this, never a library.
+ * Lets TLS handshakes receive certificates with an empty subject or issuer, and the others that
+ * {@link LenientCertificate} describes. Both the JDK and Netty parse the remote end's certificates with the process's
+ * first X.509 factory, so only a command or an application may install this, never a library.
  */
 @SuppressWarnings("serial") // providers are not serialized
 public final class NamelessCertificates extends Provider {
@@ -59,7 +60,7 @@ public final class NamelessCertificates extends Provider {
                 return jdk.generateCertificate(array);
             } catch (CertificateException e) {
                 array.reset();
-                return NamelessCertificate.parse(array.readAllBytes(), jdk);
+                return LenientCertificate.parse(array.readAllBytes(), jdk);
             }
         }
 

@@ -3,7 +3,6 @@ package io.stele.transport.tls;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -17,7 +16,6 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -107,7 +105,7 @@ public final class Pem {
     }
 
     /** The revocation lists of a PEM file, or the one of a DER file. */
-    static List<X509CRL> revocationLists(Path file) {
+    static List<RevocationList> revocationLists(Path file) {
         byte[] content = read(file);
         List<Block> blocks = blocks(file, content);
         List<byte[]> encoded = blocks.isEmpty()
@@ -115,10 +113,10 @@ public final class Pem {
                 : select(file, blocks, "revocation list", "X509 CRL"::equals).stream()
                         .map(Block::der)
                         .toList();
-        List<X509CRL> lists = new ArrayList<>();
+        List<RevocationList> lists = new ArrayList<>();
         try {
             for (byte[] der : encoded) {
-                lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der)));
+                lists.add(RevocationList.parse(der));
             }
         } catch (GeneralSecurityException e) {
             throw new TlsException(file + " is not a revocation list in PEM or DER format: " + e.getMessage(), e);
@@ -157,7 +155,7 @@ public final class Pem {
 
     private static X509Certificate certificate(Block block) {
         try {
-            return NamelessCertificate.parse(block.der(), CertificateFactory.getInstance("X.509"));
+            return LenientCertificate.parse(block.der(), CertificateFactory.getInstance("X.509"));
         } catch (CertificateException e) {
             throw block.invalid(e);
         }

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class TlsContext {
     private final WatchedFiles<Identity> identity;
     private final WatchedFiles<Identity> clientIdentity;
     private final WatchedFiles<TrustedAuthorities> authorities;
-    private final WatchedFiles<List<X509CRL>> revocations;
+    private final WatchedFiles<List<RevocationList>> revocations;
     private final CertificateCheck check;
     private final ProviderChoice choice = new ProviderChoice();
     private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();

@@ -122,7 +122,7 @@ class EtcdCertificatesTest {
                 .redirectError(log.toFile())
                 .start();
         try {
-            while (!Files.readString(log).contains("serving client traffic")) {
+            while (!Files.readString(log).contains("serving client ")) {
                 assertTrue(etcd.isAlive(), Files.readString(log));
                 Thread.sleep(100);
             }

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.cert.X509CRL;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
@@ -104,7 +104,12 @@ class PemTest {
         assertRefused("found PRIVATE KEY instead", () -> Pem.certificates(leaf.keyFile()));
         assertRefused("no such file", () -> Pem.certificates(directory.resolve("missing")));
         assertRefused("not a revocation list", () -> Pem.revocationLists(Files.writeString(file, "")));
-        List<X509CRL> lists = Pem.revocationLists(ca.revoke(leaf));
-        assertEquals(lists, Pem.revocationLists(Files.write(file, lists.get(0).getEncoded())));
+        Path pem = ca.revoke(leaf);
+        Path der = Files.write(
+                file, Base64.getMimeDecoder().decode(Files.readString(pem).replaceAll("-----.*-----", "")));
+        for (Path list : List.of(pem, der)) {
+            assertTrue(RevocationList.anyRevokes(
+                    Pem.revocationLists(list), Pem.certificates(leaf.certFile()).get(0)));
+        }
     }
 }

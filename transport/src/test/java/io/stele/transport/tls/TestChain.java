@@ -25,6 +25,8 @@ import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DERSequence;
+import org.bouncycastle.asn1.DERTaggedObject;
+import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.misc.MiscObjectIdentifiers;
 import org.bouncycastle.asn1.misc.NetscapeCertType;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -47,6 +49,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /** Generates the chain that a row of {@code certificates.txt} describes. */
 record TestChain(String trustedPem, CertificateFiles files) {
     private static final BouncyCastleProvider SIGNER = new BouncyCastleProvider();
+    private static final ASN1ObjectIdentifier UPN = new ASN1ObjectIdentifier("1.3.6.1.4.1.311.20.2.3");
     private static final Map<String, KeyPair> KEYS = new HashMap<>();
     private static final Map<String, Integer> NAME_KINDS = Map.of("email", 1, "dns", 2, "dir", 4, "uri", 6, "ip", 7);
     private static final Map<String, Integer> KEY_USAGES = Map.of(
@@ -223,7 +226,18 @@ record TestChain(String trustedPem, CertificateFiles files) {
 
     private static GeneralName name(String text) {
         String[] parts = text.split(":", 2);
-        return new GeneralName(NAME_KINDS.get(parts[0]), parts[1]);
+        ASN1Encodable value = new DERTaggedObject(0, new DERUTF8String(parts[1]));
+        return switch (parts[0]) {
+            case "upn" -> new GeneralName(GeneralName.otherName, sequence(Stream.of(UPN, value)));
+            case "other" ->
+                new GeneralName(GeneralName.otherName, sequence(Stream.of(new ASN1ObjectIdentifier("1.2.3"), value)));
+            case "x400" -> new GeneralName(GeneralName.x400Address, new DERSequence(new DERSequence()));
+            case "edi" ->
+                new GeneralName(
+                        GeneralName.ediPartyName, new DERSequence(new DERTaggedObject(1, new DERUTF8String(parts[1]))));
+            case "rid" -> new GeneralName(GeneralName.registeredID, parts[1]);
+            default -> new GeneralName(NAME_KINDS.get(parts[0]), parts[1]);
+        };
     }
 
     /** Rows share keys, as generating them is slow. */

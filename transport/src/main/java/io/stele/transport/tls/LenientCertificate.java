@@ -20,25 +20,35 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * A certificate with an empty subject or issuer, which etcd accepts and the JDK's parser refuses. The JDK parses a copy
- * in which those names are filled in. The names, the encoding and the signed bytes are the original's.
+ * A certificate that etcd accepts and the JDK's parser refuses: its subject or issuer is empty, or a critical extension
+ * has a name that the JDK cannot represent. The JDK parses a copy in which the empty names are filled in and those
+ * extensions are not critical; {@link GeneralName} reads them. All that this class returns is the original's.
  */
 @SuppressWarnings({"serial", "JavaUtilDate"}) // a Certificate is serialized as its encoding
-final class NamelessCertificate extends X509Certificate {
+final class LenientCertificate extends X509Certificate {
     private static final int VERSION_TAG = 0xA0;
-    private static final X500Principal PLACEHOLDER = new X500Principal("O=none");
+    private static final int EXTENSIONS_TAG = 0xA3;
+    private static final int BOOLEAN_TAG = 0x01;
+
+    /** The extensions that hold names, by their identifiers as {@link Der#text} gives them. */
+    private static final Map<String, String> NAME_EXTENSIONS = Map.of(
+            new Der(0, new byte[] {0x55, 0x1D, 0x11}).text(), GeneralName.SUBJECT_ALTERNATIVE_NAME,
+            new Der(0, new byte[] {0x55, 0x1D, 0x1E}).text(), NameConstraints.OID);
 
     private final byte[] encoded;
     private final byte[] signed;
     private final X500Principal issuer;
     private final X500Principal subject;
     private final X509Certificate named;
+    private final Set<String> madeNonCritical = new TreeSet<>();
 
-    private NamelessCertificate(byte[] encoded, CertificateFactory jdk) throws CertificateException {
+    private LenientCertificate(byte[] encoded, CertificateFactory jdk) throws CertificateException {
         this.encoded = encoded;
         Der whole = new Der(0, encoded).child(0);
         Der body = whole.child(0);
@@ -55,35 +65,45 @@ final class NamelessCertificate extends X509Certificate {
         subject = new X500Principal(body.child(subjectAt).encoded());
         for (int at : new int[] {issuerAt, subjectAt}) {
             if (fields.get(at).content().length == 0) {
-                fields.set(at, new Der(0, PLACEHOLDER.getEncoded()).child(0));
+                fields.set(at, placeholderName());
             }
         }
-        List<Der> parts = whole.children();
-        parts.set(0, Der.of(body.tag(), fields));
-        named = (X509Certificate) jdk.generateCertificate(
-                new ByteArrayInputStream(Der.of(whole.tag(), parts).encoded()));
+        fields.replaceAll(field -> field.tag() == EXTENSIONS_TAG ? withNonCriticalNames(field) : field);
+        named = (X509Certificate) jdk.generateCertificate(new ByteArrayInputStream(
+                whole.with(0, Der.of(body.tag(), fields)).encoded()));
     }
 
-    /** Parses any certificate in DER. One that has another fault than an empty name fails as it does in the JDK. */
+    private Der withNonCriticalNames(Der field) {
+        List<Der> extensions = field.child(0).children();
+        extensions.replaceAll(extension -> {
+            String oid = NAME_EXTENSIONS.get(extension.child(0).text());
+            Der flag = extension.child(1);
+            if (oid == null || flag.tag() != BOOLEAN_TAG || flag.count() == 0) {
+                return extension;
+            }
+            madeNonCritical.add(oid);
+            return Der.of(extension.tag(), List.of(extension.child(0), extension.child(2)));
+        });
+        return field.with(0, Der.of(field.child(0).tag(), extensions));
+    }
+
+    /** Stands in for an empty name in what the JDK parses. */
+    static Der placeholderName() {
+        return new Der(0, new X500Principal("O=none").getEncoded()).child(0);
+    }
+
+    /** Parses any certificate in DER. One that has another fault than its names fails as it does in the JDK. */
     static X509Certificate parse(byte[] encoded, CertificateFactory jdk) throws CertificateException {
         try {
             return (X509Certificate) jdk.generateCertificate(new ByteArrayInputStream(encoded));
         } catch (CertificateException refusal) {
             try {
-                return new NamelessCertificate(encoded, jdk);
+                return new LenientCertificate(encoded, jdk);
             } catch (CertificateException | TlsException | IllegalArgumentException e) {
                 refusal.addSuppressed(e);
                 throw refusal;
             }
         }
-    }
-
-    /** RFC 5280 allows an empty subject only with critical alternative names, and no empty issuer. */
-    static boolean isRefusedByJdk(X509Certificate certificate) {
-        Set<String> critical = certificate.getCriticalExtensionOIDs();
-        return certificate.getIssuerX500Principal().getName().isEmpty()
-                || (certificate.getSubjectX500Principal().getName().isEmpty()
-                        && (critical == null || !critical.contains(GeneralName.SUBJECT_ALTERNATIVE_NAME)));
     }
 
     @Override
@@ -243,12 +263,22 @@ final class NamelessCertificate extends X509Certificate {
 
     @Override
     public Set<String> getCriticalExtensionOIDs() {
-        return named.getCriticalExtensionOIDs();
+        if (madeNonCritical.isEmpty()) {
+            return named.getCriticalExtensionOIDs();
+        }
+        Set<String> critical = new TreeSet<>(madeNonCritical);
+        critical.addAll(named.getCriticalExtensionOIDs());
+        return critical;
     }
 
     @Override
     public Set<String> getNonCriticalExtensionOIDs() {
-        return named.getNonCriticalExtensionOIDs();
+        if (madeNonCritical.isEmpty()) {
+            return named.getNonCriticalExtensionOIDs();
+        }
+        Set<String> others = new TreeSet<>(named.getNonCriticalExtensionOIDs());
+        others.removeAll(madeNonCritical);
+        return others;
     }
 
     @Override
