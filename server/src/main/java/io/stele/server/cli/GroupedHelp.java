@@ -19,7 +19,9 @@ final class GroupedHelp {
             new Topic(
                     "Client listeners",
                     "listen-client-.*|advertise-client-urls|cors|host-whitelist|enable-(v2|grpc.*)|grpc-snap.*"),
-            new Topic("Cluster", "listen-peer-urls|initial-.*|discovery-.*|max-learners|strict-reconfig-check"),
+            new Topic(
+                    "Cluster",
+                    "listen-peer-urls|initial-.*|discovery-.*|moved-members|max-learners|strict-reconfig-check"),
             new Topic("Elections and peer network", "heartbeat-interval|election-timeout|peer-(mtu|congestion.*)"),
             new Topic("Client TLS", "cert-file|key-file|trusted-ca-file|auto-tls|client-.*"),
             new Topic("Peer TLS", "peer-.*"),

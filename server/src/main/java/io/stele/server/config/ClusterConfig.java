@@ -20,6 +20,7 @@ import java.util.Set;
  * @param peerMtu bytes of the longest IP packet that is sent to a peer; always applies
  * @param dialsFromAdvertised whether traffic to peers leaves from the advertised address; always applies
  * @param isBootstrapped whether the member has a data directory, so that it may have moved since its first start
+ * @param movedMembers members that the operator knows to be at other addresses than the listed ones; always applies
  */
 public record ClusterConfig(
         String token,
@@ -31,7 +32,8 @@ public record ClusterConfig(
         boolean forcesNew,
         int peerMtu,
         boolean dialsFromAdvertised,
-        boolean isBootstrapped) {
+        boolean isBootstrapped,
+        List<InitialMember> movedMembers) {
     private static final int DEFAULT_PORT = 2380;
     private static final int PEER_MTU_MIN = 576;
     private static final int PEER_MTU_MAX = 16_384;
@@ -40,10 +42,38 @@ public record ClusterConfig(
         listenPeerUrls = List.copyOf(listenPeerUrls);
         advertisePeerUrls = List.copyOf(advertisePeerUrls);
         members = List.copyOf(members);
+        movedMembers = List.copyOf(movedMembers);
         if (peerMtu < PEER_MTU_MIN || peerMtu > PEER_MTU_MAX) {
             throw new ConfigException(
                     "--peer-mtu must be between " + PEER_MTU_MIN + " and " + PEER_MTU_MAX + ", got " + peerMtu);
         }
+    }
+
+    /** With all members at their listed addresses. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // released
+    public ClusterConfig(
+            String token,
+            List<ListenUrl> listenPeerUrls,
+            List<ListenUrl> advertisePeerUrls,
+            List<InitialMember> members,
+            boolean existing,
+            MemberRules rules,
+            boolean forcesNew,
+            int peerMtu,
+            boolean dialsFromAdvertised,
+            boolean isBootstrapped) {
+        this(
+                token,
+                listenPeerUrls,
+                advertisePeerUrls,
+                members,
+                existing,
+                rules,
+                forcesNew,
+                peerMtu,
+                dialsFromAdvertised,
+                isBootstrapped,
+                List.of());
     }
 
     /** For a first start. */

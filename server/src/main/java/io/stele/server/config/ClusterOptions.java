@@ -88,6 +88,15 @@ final class ClusterOptions {
     private boolean forceNewCluster;
 
     @Option(
+            names = "--moved-members",
+            paramLabel = "MEMBERS",
+            defaultValue = "",
+            description = "New peer URLs of members, as comma-separated name=URL pairs, to regain a quorum after their"
+                    + " addresses have changed. No member may still run at its old address. Follow it with 'member"
+                    + " update'.")
+    private String movedMembers;
+
+    @Option(
             names = "--peer-mtu",
             paramLabel = "BYTES",
             defaultValue = "" + PeerLinkContext.PATH_MTU_DEFAULT,
@@ -147,7 +156,8 @@ final class ClusterOptions {
                 forceNewCluster,
                 peerMtu,
                 FeatureGates.isEnabled(featureGates, FeatureGates.SET_MEMBER_LOCAL_ADDR),
-                isBootstrapped);
+                isBootstrapped,
+                InitialMember.parseList("--moved-members", movedMembers));
     }
 
     /** etcd does not read the flag after the first start, and scripts leave anything in it. Empty if unusable. */

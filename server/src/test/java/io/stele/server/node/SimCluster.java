@@ -340,6 +340,9 @@ public final class SimCluster implements AutoCloseable {
     /** WAL retained for lagging followers. */
     long walRetainedBytes = 1024 * 1024;
 
+    /** The members' --moved-members. */
+    public String movedMembers = "";
+
     /** Whether members start with --force-new-cluster. */
     boolean forcesNew;
 
@@ -410,7 +413,8 @@ public final class SimCluster implements AutoCloseable {
                         forcesNew,
                         PeerLinkContext.PATH_MTU_DEFAULT,
                         false,
-                        !peerHost.equals(name)),
+                        !peerHost.equals(name),
+                        InitialMember.parseList("--moved-members", movedMembers)),
                 electionTimeoutMs / 5,
                 electionTimeoutMs,
                 maxRequestBytes,

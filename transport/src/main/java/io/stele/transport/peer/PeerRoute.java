@@ -83,7 +83,7 @@ final class PeerRoute {
         }
     }
 
-    /** Adds the addresses that the member's process reports. The listed URLs still decide about encryption. */
+    /** Adds addresses that the member or the operator reports. The listed URLs still decide about encryption. */
     void onAnnounced(List<PeerAddress> addresses, long nowNs) {
         List<PeerAddress> unlisted = addresses.stream()
                 .map(url -> new PeerAddress(url.host(), url.port(), isSecure()))
@@ -92,7 +92,7 @@ final class PeerRoute {
         boolean isContested = wasContested && nowNs - contestedNs < CONTEST_NS;
         if (!isConnected() && !isContested && !unlisted.equals(announced)) {
             context.info.accept(label + " does not respond at " + PeerAddress.join(urls)
-                    + " and announces that it listens on " + PeerAddress.join(addresses));
+                    + " and is reported to listen on " + PeerAddress.join(addresses));
             locate(unlisted, nowNs);
         }
     }

@@ -2,6 +2,7 @@ package io.stele.server.node.member;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
+import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -18,6 +19,10 @@ import org.slf4j.LoggerFactory;
  * <p>It could also be a copy whose original runs at the old address, cut off from some peers. Each of the two could
  * then complete a quorum. It therefore takes no part in Raft until so many voters have acknowledged its incarnation
  * that the rest make no quorum with the original.
+ *
+ * <p>If too many members have moved or are down, nothing that a member can observe rules out such originals. Only the
+ * operator can, by naming the new addresses ({@link RequestedMoves}). The member that was told passes them on to the
+ * peers that it reaches, and a member at such an address counts as listed.
  */
 final class AddressChange {
     private static final Logger LOG = LoggerFactory.getLogger(AddressChange.class);
@@ -32,6 +37,7 @@ final class AddressChange {
     private final PeerRegistry peers;
     private final ProvisionalPeers announcements;
     private long dueNs;
+    private long nextRelayNs;
     private boolean hasMoved;
     private boolean hasLoggedWait;
 
@@ -45,16 +51,41 @@ final class AddressChange {
         this.peers = peers;
         this.announcements = announcements;
         dueNs = nowNs + UNREACHED_NS;
+        nextRelayNs = nowNs;
+        config.server().cluster().movedMembers().forEach(moved -> request(moved, nowNs));
+    }
+
+    private void request(InitialMember moved, long nowNs) {
+        List<MemberRecord> named = state.machine().members().members().stream()
+                .filter(member -> member.name().equals(moved.name()))
+                .toList();
+        if (named.size() == 1) {
+            peers.onMoveRequested(
+                    named.get(0).memberId(),
+                    moved.peerUrls().stream().map(ListenUrl::toString).toList(),
+                    nowNs);
+        } else {
+            LOG.warn("--moved-members: ignoring {}, as {} members have that name", moved.name(), named.size());
+        }
     }
 
     /** Announcements go on after the member list has changed, because a peer may not have applied that yet. */
     void doWork(boolean isAcknowledged, long nowNs) {
+        if (!peers.requestedMoves().isEmpty() && nowNs - nextRelayNs >= 0) {
+            nextRelayNs = nowNs + ANNOUNCE_INTERVAL_NS;
+            peers.requestedMoves().pending(this::isListedAt, nowNs).forEach(this::relay);
+        }
         if (!hasMoved && (isAcknowledged || isListed() || !reachesPeersOneWay())) {
             dueNs = nowNs + UNREACHED_NS;
         } else if (nowNs - dueNs >= 0 && (hasMoved || begin())) {
             dueNs = nowNs + ANNOUNCE_INTERVAL_NS;
             peers.others().forEach(member -> announcements.announceSelf(member.memberId(), advertised));
         }
+    }
+
+    private void relay(RequestedMoves.Move move) {
+        peers.followMove(move.memberId(), move.peerUrls());
+        peers.others().forEach(peer -> announcements.relayMove(peer.memberId(), move.memberId(), move.peerUrls()));
     }
 
     /** Whether the peers reach this member only because it has announced its address. */
@@ -78,7 +109,7 @@ final class AddressChange {
             hasLoggedWait = true;
             LOG.warn(
                     "no peer connects to this member: the member list has it at {}, but it advertises {}; {}. Run"
-                            + " 'stelectl member update {} --peer-urls {}'",
+                            + " 'stelectl member update {} --peer-urls {}', which also works without a quorum",
                     state.machine().members().member(selfId).peerUrls(),
                     advertised,
                     hasMoved ? "announcing the new address" : "it reaches too few voters to rule out a duplicate",
@@ -89,8 +120,12 @@ final class AddressChange {
     }
 
     private boolean isListed() {
-        MemberRecord self = state.machine().members().member(selfId);
-        return self == null || self.peerUrls().containsAll(advertised);
+        return isListedAt(selfId, advertised) || peers.requestedMoves().confirms(advertised);
+    }
+
+    private boolean isListedAt(long memberId, List<String> peerUrls) {
+        MemberRecord member = state.machine().members().member(memberId);
+        return member == null || member.peerUrls().containsAll(peerUrls);
     }
 
     private boolean reachesPeersOneWay() {

@@ -1,5 +1,7 @@
 package io.stele.server.node.member;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
@@ -44,6 +46,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PeerVersion> versions = new Long2ObjectHashMap<>();
     private final LongHashSet acknowledgedBy = new LongHashSet();
+    private final RequestedMoves requestedMoves = new RequestedMoves();
 
     /** Removed members that stay connected for a while, so that they learn of their removal. */
     private final LongArrayList removed = new LongArrayList();
@@ -136,6 +139,27 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         } catch (ConfigException | IllegalArgumentException e) {
             throw new MalformedMessageException("a member announcement has an invalid URL");
         }
+    }
+
+    @Override
+    public void onMoveRequested(long memberId, List<String> peerUrls, long nowNs) {
+        if (String.join(",", peerUrls).getBytes(UTF_8).length <= ProvisionalPeers.URL_LENGTH_MAX
+                && requestedMoves.add(memberId, peerUrls, nowNs)) {
+            LOG.info("looking for member {} at {}, as the operator requests", describe(memberId), peerUrls);
+        }
+    }
+
+    /** Acts on the operator's new URLs for a member, which may be this one. */
+    void followMove(long memberId, List<String> peerUrls) {
+        if (memberId == selfId) {
+            requestedMoves.onOwnUrls(peerUrls);
+        } else if (knows(memberId)) {
+            onAnnounced(memberId, peerUrls);
+        }
+    }
+
+    RequestedMoves requestedMoves() {
+        return requestedMoves;
     }
 
     /** Whether this member itself was removed some time ago. */

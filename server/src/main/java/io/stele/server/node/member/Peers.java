@@ -3,6 +3,7 @@ package io.stele.server.node.member;
 import io.stele.machine.FeatureLevel;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.StreamKind;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Sending to other members, and their status. */
@@ -21,6 +22,9 @@ public interface Peers {
 
     /** Whether the member has persisted this member's incarnation, and so accepts its requests. */
     boolean hasAcknowledged(long memberId);
+
+    /** The operator has given new peer URLs for a member, which cannot be committed now. They must be valid. */
+    void onMoveRequested(long memberId, List<String> peerUrls, long nowNs);
 
     /** The longest frame that can be sent. */
     int frameLengthMax();

@@ -38,7 +38,7 @@ public final class ProvisionalPeers {
     /** The maximum number of provisional peers. */
     private static final int PROVISIONAL_PEERS_MAX = 16;
 
-    private static final int URL_LENGTH_MAX = 1024;
+    static final int URL_LENGTH_MAX = 1024;
 
     private record ProvisionalPeer(long memberId, String peerUrl, long asOfIndex) {}
 
@@ -96,6 +96,11 @@ public final class ProvisionalPeers {
         send(to, raft.memberId(), String.join(",", peerUrls), 0);
     }
 
+    /** Passes on the operator's new URLs for a member. Releases before 0.5.0 ignore those of other members. */
+    void relayMove(long to, long memberId, List<String> peerUrls) {
+        send(to, memberId, String.join(",", peerUrls), 0);
+    }
+
     private void send(long to, long memberId, String urlText, long asOfIndex) {
         byte[] peerUrl = urlText.getBytes(StandardCharsets.UTF_8);
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
@@ -111,6 +116,10 @@ public final class ProvisionalPeers {
         long memberId = peer.memberId;
         if (memberId == from && peers.knows(from)) {
             peers.onAnnounced(from, List.of(peer.peerUrl.split(",", -1)));
+            return;
+        }
+        if (peer.asOfIndex == 0 && peers.knows(from)) {
+            peers.followMove(memberId, List.of(peer.peerUrl.split(",", -1)));
             return;
         }
         if (!peers.knows(from)

@@ -126,6 +126,21 @@ public final class MemberRequests {
         responder.complete(envelope, buffer, 0, at);
     }
 
+    /** Without a leader, an update of a member's peer URLs may be what restores the quorum that it needs. */
+    void anticipateUpdate(Envelope envelope, long nowNs) {
+        MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
+        request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
+        long memberId = request.memberId();
+        if (raft.leaderId() == 0
+                && request.operation() == UPDATE
+                && state.machine().members().member(memberId) != null) {
+            List<String> peerUrls = record(UPDATE, memberId, request).peerUrls();
+            if (areUrls(peerUrls)) {
+                peers.onMoveRequested(memberId, peerUrls, nowNs);
+            }
+        }
+    }
+
     /** Proposes a change on the leader. False, with no effect, if it has to wait for this or another leader. */
     boolean change(Envelope envelope, long nowNs) {
         if (!raft.hasCommittedInTerm() || awaitsAuthState()) {

@@ -234,6 +234,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     private void reconfigure(Envelope request, long nowNs) {
+        members.anticipateUpdate(request, nowNs);
         boolean isLeader = raft.isLeader();
         if (!isLeader && !members.mustBecomeLeaderFirst(request, nowNs)) {
             forward(request, nowNs);
