@@ -3,9 +3,9 @@ package io.stele.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.transport.PrivateFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -28,7 +28,6 @@ final class DestinationGuard {
     private final Path root;
     private final Path dataDirectory;
     private final Path record;
-    private FileStore dataVolume;
 
     DestinationGuard(Path root, Path dataDirectory) {
         this.root = root;
@@ -60,9 +59,7 @@ final class DestinationGuard {
         if (!device(root).equals(device(dataDirectory))) {
             return;
         }
-        if (dataVolume == null) {
-            dataVolume = Files.getFileStore(dataDirectory);
-        }
+        File dataVolume = dataDirectory.toFile();
         long reserveBytes = Math.min(RESERVE_BYTES, dataVolume.getTotalSpace() / RESERVE_SHARE);
         if (dataVolume.getUsableSpace() < reserveBytes) {
             throw new IOException("the disk is nearly full; its last " + (reserveBytes >> 20)

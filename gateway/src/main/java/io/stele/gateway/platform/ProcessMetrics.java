@@ -35,15 +35,23 @@ public final class ProcessMetrics {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             out.family("process_cpu_seconds_total", "User and system CPU time.", MetricType.COUNTER)
                     .seconds(system.getProcessCpuTime());
-            long files = system.getOpenFileDescriptorCount();
             long filesMax = system.getMaxFileDescriptorCount();
-            out.gauge("process_open_fds", "Open file descriptors.", files);
             out.gauge("process_max_fds", "Limit on open file descriptors.", filesMax);
-            out.gauge("os_fd_used", "Open file descriptors.", files);
             out.gauge("os_fd_limit", "Limit on open file descriptors.", filesMax);
         }
+        openFiles();
         memory();
         machine();
+    }
+
+    /** Omitted without /proc, where the JVM's own count would throw an error. */
+    private void openFiles() {
+        String[] open = status.resolveSibling("fd").toFile().list();
+        if (open != null) {
+            int files = open.length - 1; // without the listing's own
+            out.gauge("process_open_fds", "Open file descriptors.", files);
+            out.gauge("os_fd_used", "Open file descriptors.", files);
+        }
     }
 
     /** Reads the memory figures from /proc, so they exist only on Linux. */

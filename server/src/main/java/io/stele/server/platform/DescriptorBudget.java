@@ -1,6 +1,9 @@
 package io.stele.server.platform;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -20,34 +23,44 @@ public final class DescriptorBudget {
     /** Connections of the metrics ports, and those that are being refused there. */
     private static final int METRICS_SOCKETS = 192;
 
+    /** Assumed where they cannot be counted; most are jars. */
+    private static final int OPEN_AT_START_UP = 192;
+
     private static final int CLIENTS_MIN = 16;
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorBudget.class);
     private static final String LIMIT_NAME = "Max open files";
 
     private DescriptorBudget() {}
 
-    /** How many of the wanted client connections this process can afford. Reads /proc, as JMX slows the start. */
+    /** How many of the wanted client connections this process can afford. Prefers /proc, as JMX slows the start. */
     public static int clientSockets(int wanted, boolean hasMetricsPort) {
-        try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
-            return clientSockets(
-                    wanted,
-                    Files.readString(Path.of("/proc/self/limits")),
-                    open.count() + (hasMetricsPort ? METRICS_SOCKETS : 0));
-        } catch (IOException e) {
-            LOG.debug("the limit on open files is unknown: {}", e.toString());
-            return wanted;
+        return clientSockets(wanted, Path.of("/proc/self"), hasMetricsPort ? METRICS_SOCKETS : 0);
+    }
+
+    static int clientSockets(int wanted, Path process, long otherSockets) {
+        try (Stream<Path> open = Files.list(process.resolve("fd"))) {
+            return clientSockets(wanted, Files.readString(process.resolve("limits")), open.count() + otherSockets);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("cannot read the open files and their limit from {}: {}", process, e.toString());
+            return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                    ? withinLimit(wanted, system.getMaxFileDescriptorCount(), OPEN_AT_START_UP + otherSockets)
+                    : wanted;
         }
     }
 
     public static int clientSockets(int wanted, String limits, long openCount) {
         Matcher limit = Pattern.compile(LIMIT_NAME + " +(\\d{1,18}) ").matcher(limits);
-        long affordable =
-                limit.find() ? Math.max(CLIENTS_MIN, Long.parseLong(limit.group(1)) - openCount - RESERVED) : wanted;
+        return limit.find() ? withinLimit(wanted, Long.parseLong(limit.group(1)), openCount) : wanted;
+    }
+
+    /** {@code limit}: negative for none. */
+    private static int withinLimit(int wanted, long limit, long openCount) {
+        long affordable = limit < 0 ? wanted : Math.max(CLIENTS_MIN, limit - openCount - RESERVED);
         if (affordable < wanted) {
             LOG.warn(
                     "the limit of {} open files allows {} client connections instead of {}; raise it with"
                             + " LimitNOFILE or ulimit -n",
-                    limit.group(1),
+                    limit,
                     affordable,
                     wanted);
         }

@@ -113,12 +113,7 @@ public final class PeerBuffers implements AutoCloseable {
     }
 
     private static boolean hasFreeSpace(Path sharedMemory) {
-        try {
-            return Files.isWritable(sharedMemory)
-                    && Files.getFileStore(sharedMemory).getUsableSpace() >= FREE_BYTES_MIN;
-        } catch (IOException e) {
-            return false;
-        }
+        return Files.isWritable(sharedMemory) && sharedMemory.toFile().getUsableSpace() >= FREE_BYTES_MIN;
     }
 
     /** The last path element for readability, and a hash of the path for uniqueness. */

@@ -1,6 +1,7 @@
 package io.stele.server.platform;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ public final class ThreadScheduling {
         }
         try {
             compilerThreads().forEach(id -> makeBatch(id, Integer.MIN_VALUE)); // later ones inherit it from these
-        } catch (IOException e) {
+        } catch (IOException | DirectoryIteratorException e) {
             LOG.debug("cannot list the compiler threads", e);
         }
     }

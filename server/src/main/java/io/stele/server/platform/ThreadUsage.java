@@ -51,6 +51,6 @@ public record ThreadUsage(long cpuNs, long runQueueNs, long majorFaults, long di
 
     private static long field(String text, int from, int index) {
         String[] fields = text.substring(from).replace('\n', ' ').split(" ", index + 2);
-        return index < fields.length && !fields[index].isEmpty() ? Long.parseLong(fields[index]) : 0;
+        return index < fields.length && fields[index].matches("\\d{1,18}") ? Long.parseLong(fields[index]) : 0;
     }
 }

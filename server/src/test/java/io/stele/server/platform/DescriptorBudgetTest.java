@@ -2,6 +2,9 @@ package io.stele.server.platform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,5 +14,10 @@ class DescriptorBudgetTest {
     void shouldKeepDescriptorsForTheNode(String limit, int clients) {
         String limits = "Max processes   77   77   processes\nMax open files   " + limit + "   524288   files\n";
         assertEquals(clients, DescriptorBudget.clientSockets(10_000, limits, 100));
+    }
+
+    @Test
+    void shouldKnowTheLimitWithoutProc(@TempDir Path empty) {
+        assertEquals(16, DescriptorBudget.clientSockets(10_000, empty, Integer.MAX_VALUE));
     }
 }

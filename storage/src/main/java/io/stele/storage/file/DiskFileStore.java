@@ -59,7 +59,6 @@ public final class DiskFileStore implements FileStore {
     private final Path directory;
     private final Path held;
     private final FileChannel lockChannel;
-    private volatile java.nio.file.FileStore volume;
     private final FileAttribute<Set<PosixFilePermission>> fileMode =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE_MODE));
 
@@ -307,11 +306,12 @@ public final class DiskFileStore implements FileStore {
 
     @Override
     public long freeBytes() {
+        long free = directory.toFile().getUsableSpace();
         try {
-            if (volume == null) {
-                volume = Files.getFileStore(directory); // parses the mount table
+            if (free == 0) { // also the result of a failure, which this call reports
+                Files.readAttributes(directory, BasicFileAttributes.class);
             }
-            return volume.getUsableSpace();
+            return free;
         } catch (IOException e) {
             throw failure("cannot read the free space of " + directory, e);
         }

@@ -10,6 +10,7 @@ import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.StorageSpaceException;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.stele.transport.PrivateFiles;
+import io.stele.transport.platform.MountTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -177,7 +178,7 @@ final class PeerDriver implements AutoCloseable {
                 .streamSessionLimit(SESSIONS_MAX)
                 // Allocating them would stall the node thread for a millisecond per megabyte.
                 .termBufferSparseFile(context.inMemory)
-                .performStorageChecks(true)
+                .performStorageChecks(MountTable.lists(context.directory))
                 .lowStorageWarningThreshold(0)
                 .counterValuesBufferLength(COUNTERS_LENGTH)
                 .socketRcvbufLength(receiveBuffer)

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Scanner;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,7 +40,7 @@ public final class FreePorts {
 
     private static int aboveHighest() {
         try (Scanner range = new Scanner(GIVEN_BY_THE_SYSTEM, StandardCharsets.US_ASCII)) {
-            return Math.max(LOWEST + 1_000, range.nextInt());
+            return Math.max(LOWEST + 1_000, range.useLocale(Locale.ROOT).nextInt());
         } catch (IOException | NoSuchElementException e) {
             return ABOVE_HIGHEST;
         }
