@@ -15,6 +15,7 @@
   <properties>
     <!-- Only the profiles below build the packages. -->
     <packages.phase>none</packages.phase>
+    <license-plugin.version>2.7.1</license-plugin.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -59,12 +60,31 @@
               <regenerateFile>true</regenerateFile>
             </configuration>
           </execution>
+          <!-- The license plugin has the standard texts: Logback's license, and the Java runtime's. -->
+          <execution>
+            <id>license-texts</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.codehaus.mojo</groupId>
+                  <artifactId>license-maven-plugin</artifactId>
+                  <version>${license-plugin.version}</version>
+                  <includes>META-INF/licenses/epl_v2/license.txt,META-INF/licenses/gpl_v2/license.txt</includes>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/license-texts</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <version>2.7.1</version>
+        <version>${license-plugin.version}</version>
         <configuration>
           <acceptPomPackaging>true</acceptPomPackaging>
           <excludedGroups>io\.stele</excludedGroups>
@@ -160,6 +180,11 @@
               <type>link</type>
               <linkName>/usr/bin/stele-bench</linkName>
               <linkTarget>/opt/stele/bin/stele-bench</linkTarget>
+            </data>
+            <data>
+              <type>link</type>
+              <linkName>/usr/share/doc/stele/copyright</linkName>
+              <linkTarget>/opt/stele/THIRD-PARTY-NOTICES.txt</linkTarget>
             </data>
           </dataSet>
         </configuration>

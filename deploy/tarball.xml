@@ -67,6 +67,18 @@
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.build.directory}/license-texts/META-INF/licenses/epl_v2/license.txt</source>
+      <outputDirectory>licenses</outputDirectory>
+      <destName>EPL-2.0.txt</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.build.directory}/license-texts/META-INF/licenses/gpl_v2/license.txt</source>
+      <outputDirectory>licenses</outputDirectory>
+      <destName>GPL-2.0.txt</destName>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <dependencySets>
     <dependencySet>
