@@ -85,7 +85,7 @@
     <!-- The profiles "lint" and "slow" add Spotless, Checkstyle and Error Prone, which take longer than the quick tests. -->
     <lint.phase>none</lint.phase>
     <compiler.analysis>-Xlint:all,-processing</compiler.analysis>
-    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR</errorprone.plugin>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</errorprone.plugin>
 
     <!-- What the libraries need of the JVM: one list, for tests and for bin/. -->
     <jvm.flags>"@${maven.multiModuleProjectDirectory}/config/jvm.flags" -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.flags>

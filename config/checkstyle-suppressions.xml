@@ -4,4 +4,6 @@
 <suppressions>
   <suppress checks="RegexpSingleline" files="[\\/](cli|samples|perf|release)[\\/]"/>
   <suppress checks="RegexpSingleline" files="[\\/]target[\\/]"/>
+  <!-- Reports and tests name the type of a file system. -->
+  <suppress id="mountTable" files="[\\/](perf|test)[\\/]"/>
 </suppressions>

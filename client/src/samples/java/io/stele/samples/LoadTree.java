@@ -19,6 +19,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -303,6 +304,7 @@ public final class LoadTree {
     private String summary() {
         double seconds = (System.nanoTime() - startedNs) / 1e9;
         return String.format(
+                Locale.ROOT,
                 "%,d files, %,.1f MiB, %,.0f files/s, %,d retries, %,d bad, %,d skipped",
                 doneFiles.get(),
                 doneBytes.get() / 1048576.0,

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ class SteleClientTest {
     private final FakeServer server = new FakeServer();
 
     static Bytes key(int i) {
-        return Bytes.of(String.format("key-%05d", i));
+        return Bytes.of(String.format(Locale.ROOT, "key-%05d", i));
     }
 
     static SteleException failure(CompletableFuture<?> future) {

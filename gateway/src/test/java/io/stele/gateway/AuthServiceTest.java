@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -172,7 +173,7 @@ class AuthServiceTest {
     /** Sends a request that is given in protobuf's text format. */
     @FormatMethod
     private void call(String method, @FormatString String format, Object... values) {
-        Message request = V3Calls.request(method, format.formatted(values));
+        Message request = V3Calls.request(method, String.format(Locale.ROOT, format, values));
         ClientCalls.blockingUnaryCall(auth.getChannel(), V3Calls.METHODS.get(method), CallOptions.DEFAULT, request);
     }
 

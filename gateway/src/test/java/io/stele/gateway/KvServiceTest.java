@@ -32,6 +32,7 @@ import io.stele.gateway.mvccpb.KeyValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
@@ -261,7 +262,7 @@ class KvServiceTest {
         byte[] value = new byte[100_000];
         for (int i = 0; i < 64; i++) {
             random.nextBytes(value);
-            var unused = kv.put(put(String.format("large/%03d", i), value));
+            var unused = kv.put(put(String.format(Locale.ROOT, "large/%03d", i), value));
         }
         RangeResponse response = kv.range(range("large/", "large0").setLimit(60).build());
         assertEquals(60, response.getKvsCount());

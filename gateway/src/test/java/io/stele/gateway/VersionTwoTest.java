@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -156,7 +157,7 @@ class VersionTwoTest {
         KVGrpc.KVBlockingStub kv = node.kv();
         send("PUT /t/a/deep value=1");
         for (int i = 0; i < 2500; i++) {
-            String key = "\0v2\0n\0" + directory.substring(1) + "\0a\0" + String.format("%05d", i);
+            String key = "\0v2\0n\0" + directory.substring(1) + "\0a\0" + String.format(Locale.ROOT, "%05d", i);
             byte[] value = new byte[200]; // so that a page spans several frames
             Arrays.fill(value, (byte) 'v');
             Arrays.fill(value, 0, 19, (byte) 0);
@@ -204,6 +205,19 @@ class VersionTwoTest {
         send("PUT /t/_secret/y value=1");
         send("PUT /t/open value=2");
         assertBody(event("set", file("/t/open", "2")), wait);
+    }
+
+    @Test
+    @SuppressWarnings("DefaultLocale") // to restore it
+    void shouldCreateInOrderKeysOfAsciiDigitsUnderAnyLocale() throws Exception {
+        Locale before = Locale.getDefault();
+        try {
+            Locale.setDefault(Locale.forLanguageTag("fa-IR"));
+            String body = send("POST /t/q value=1").body();
+            assertTrue(Pattern.compile("/q/[0-9]{20}\"").matcher(body).find(), body);
+        } finally {
+            Locale.setDefault(before);
+        }
     }
 
     @Test

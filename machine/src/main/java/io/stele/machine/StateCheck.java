@@ -18,6 +18,7 @@ import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -334,7 +335,7 @@ public final class StateCheck {
             if (c > ' ' && c < 0x7F && c != '\\') {
                 text.append(c);
             } else {
-                text.append(String.format("\\x%02x", (int) c));
+                text.append(String.format(Locale.ROOT, "\\x%02x", (int) c));
             }
         }
         return text.toString();

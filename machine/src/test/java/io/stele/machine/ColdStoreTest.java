@@ -11,6 +11,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestGenerator;
 import io.stele.storage.page.Fetch;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
@@ -211,10 +212,15 @@ final class ColdStoreTest {
     }
 
     private static String key(int number) {
-        return "key%05d".formatted(number);
+        return String.format(Locale.ROOT, "key%05d", number);
     }
 
     private static String labelled(int i) {
-        return "{\"l\":{\"app\":\"a%d\",\"node\":\"n%d\"},\"p\":\"%s\"}".formatted(i % 3, i, "x".repeat(i % 2 * 1500));
+        return String.format(
+                Locale.ROOT,
+                "{\"l\":{\"app\":\"a%d\",\"node\":\"n%d\"},\"p\":\"%s\"}",
+                i % 3,
+                i,
+                "x".repeat(i % 2 * 1500));
     }
 }

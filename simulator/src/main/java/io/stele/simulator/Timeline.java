@@ -1,5 +1,6 @@
 package io.stele.simulator;
 
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 
@@ -54,7 +55,7 @@ public final class Timeline {
     /** Sends a line to the listener. It is not part of the trace hash. */
     public void log(String line) {
         if (listener != null) {
-            listener.accept(String.format("%8d  %12.3f ms  %s", step, clock.nanoTime() / 1e6, line));
+            listener.accept(String.format(Locale.ROOT, "%8d  %12.3f ms  %s", step, clock.nanoTime() / 1e6, line));
         }
     }
 

@@ -8,6 +8,7 @@ import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.Ballast;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -100,7 +101,7 @@ class FullDiskTest {
     }
 
     private static byte[] key(int number) {
-        return String.format("key %06d", number).getBytes(StandardCharsets.UTF_8);
+        return String.format(Locale.ROOT, "key %06d", number).getBytes(StandardCharsets.UTF_8);
     }
 
     /** The reply's error, or null. */

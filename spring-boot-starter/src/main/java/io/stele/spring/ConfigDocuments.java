@@ -145,7 +145,7 @@ final class ConfigDocuments {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c > 0xff) {
-                latin.append(isEscaped ? "" : "\\").append(String.format("u%04x", (int) c));
+                latin.append(isEscaped ? "" : "\\").append(String.format(Locale.ROOT, "u%04x", (int) c));
             } else {
                 latin.append(c);
             }

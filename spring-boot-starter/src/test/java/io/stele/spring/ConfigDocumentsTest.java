@@ -8,6 +8,7 @@ import io.stele.client.KeyValue;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ final class ConfigDocumentsTest {
     void shouldRefuseWhatWouldBeMisreadOrExhaustTheHeap() {
         StringBuilder aliases = new StringBuilder("a0: &a0 [x, x]\n");
         for (int i = 1; i < 40; i++) {
-            aliases.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+            aliases.append(String.format(Locale.ROOT, "a%d: &a%d [*a%d, *a%d]\n", i, i, i - 1, i - 1));
         }
         for (String yaml : List.of(
                 "a=1", "- a", "a: 1\na: 2", "a: &a [*a]", "spring.profiles: dev", "a: \u00fc", aliases.toString())) {

@@ -1,6 +1,7 @@
 package io.stele.gateway.http;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Locale;
 
 /**
  * Splits a text into consecutive JSON values, and reports syntax errors with the texts of Go's parser, as etcd does. It
@@ -198,7 +199,7 @@ final class JsonValues {
             case '\n' -> "\\n";
             case '\r' -> "\\r";
             case '\t' -> "\\t";
-            default -> c < ' ' ? String.format("\\x%02x", c) : Character.toString(c);
+            default -> c < ' ' ? String.format(Locale.ROOT, "\\x%02x", c) : Character.toString(c);
         };
         return new InvalidProtocolBufferException("invalid character '" + shown + "' " + where);
     }

@@ -6,6 +6,7 @@ import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
+import java.util.Locale;
 
 /**
  * Turns a v2 write into one v3 transaction, conditional on the {@link State} that was read. If a condition fails, the
@@ -80,7 +81,7 @@ final class Change {
             txn.addCompare(stillExists(directory));
         }
         if (isInOrderKey) {
-            target = path.child(String.format("%020d", state.revision() + 1));
+            target = path.child(String.format(Locale.ROOT, "%020d", state.revision() + 1));
             txn.addCompare(isAt(path.guard(), state.guardRevision()));
             txn.addSuccess(put(path.guard(), ByteString.EMPTY, 0));
         } else {

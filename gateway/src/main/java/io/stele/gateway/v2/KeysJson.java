@@ -1,6 +1,7 @@
 package io.stele.gateway.v2;
 
 import java.time.Instant;
+import java.util.Locale;
 
 /** Writes v2 responses with etcd's field names, field order and escaping. */
 final class KeysJson {
@@ -122,7 +123,7 @@ final class KeysJson {
             } else if (c == '\t') {
                 quoted.append("\\t");
             } else if (c < ' ' || c == '<' || c == '>' || c == '&' || c == 0x2028 || c == 0x2029) {
-                quoted.append(String.format("\\u%04x", (int) c));
+                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
                 quoted.append(c);
             }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Base64;
+import java.util.Locale;
 
 /**
  * Prints an encoded response as etcd's JSON, one chunk at a time, and releases the response as it goes. Protobuf's
@@ -173,7 +174,7 @@ public final class JsonPrinter implements AutoCloseable {
             } else if (c == '\n') {
                 quoted.append("\\n");
             } else if (c < ' ') {
-                quoted.append(String.format("\\u%04x", (int) c));
+                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
                 quoted.append(c);
             }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -160,7 +161,7 @@ public final class CrashLoop {
     }
 
     private static Bytes key(int key) {
-        return Bytes.of(String.format("crash/%06d", key));
+        return Bytes.of(String.format(Locale.ROOT, "crash/%06d", key));
     }
 
     /** The number in decimal, then dots up to the length. */

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** The memory of a local server process, from /proc; 0 if it is unknown. */
 public final class ServerMemory implements AutoCloseable {
@@ -81,7 +82,7 @@ public final class ServerMemory implements AutoCloseable {
 
     private static long pid(int port) {
         List<String> sockets = new ArrayList<>();
-        String suffix = String.format(":%04X", port);
+        String suffix = String.format(Locale.ROOT, ":%04X", port);
         for (String table : List.of("net/tcp", "net/tcp6")) {
             try {
                 for (String line : Files.readAllLines(PROC.resolve(table))) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.ToLongFunction;
@@ -64,8 +65,13 @@ public final class LoadCurves {
                 svg.append(x.applyAsDouble(line.xs().get(i)) + ","
                         + y.applyAsDouble(line.ys().get(i)) + " ");
             }
-            svg.append("'/><text x='%d' y='%d' fill='%s'>%s</text>\n"
-                    .formatted(175 * line.color(), line.dashed() ? -8 : -22, color, Html.escape(line.name())));
+            svg.append(String.format(
+                    Locale.ROOT,
+                    "'/><text x='%d' y='%d' fill='%s'>%s</text>\n",
+                    175 * line.color(),
+                    line.dashed() ? -8 : -22,
+                    color,
+                    Html.escape(line.name())));
         }
         return svg + "</svg>\n";
     }
@@ -82,7 +88,11 @@ public final class LoadCurves {
                 : "<path d='M0 %1$sh680' stroke='#8884'/><text x='-8' y='%1$s' text-anchor='end'>%2$s</text>\n";
         for (int decade = 0; decade <= span; decade++) {
             double value = Math.pow(10, low + decade);
-            svg.append(rule.formatted(place.applyAsDouble(value), isRate ? Figures.count(value) : Figures.time(value)));
+            svg.append(String.format(
+                    Locale.ROOT,
+                    rule,
+                    place.applyAsDouble(value),
+                    isRate ? Figures.count(value) : Figures.time(value)));
         }
         return place;
     }

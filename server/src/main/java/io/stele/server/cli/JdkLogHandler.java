@@ -1,6 +1,7 @@
 package io.stele.server.cli;
 
 import java.text.MessageFormat;
+import java.util.Locale;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -22,7 +23,7 @@ final class JdkLogHandler extends Handler {
         Logger log = LoggerFactory.getLogger(name);
         String text = line.getMessage();
         if (line.getParameters() != null && line.getParameters().length > 0) {
-            text = MessageFormat.format(text, line.getParameters());
+            text = new MessageFormat(text, Locale.ROOT).format(line.getParameters());
         }
         if (line.getLevel().intValue() >= Level.SEVERE.intValue()) {
             log.error(text, line.getThrown());

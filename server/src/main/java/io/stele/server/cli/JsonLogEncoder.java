@@ -67,7 +67,7 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
             } else if (c == '\n') {
                 out.append("\\n");
             } else if (c < ' ') {
-                out.append(String.format("\\u%04x", (int) c));
+                out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
                 out.append(c);
             }

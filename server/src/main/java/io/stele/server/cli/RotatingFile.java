@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,7 +43,8 @@ final class RotatingFile extends OutputStream {
         this.settings = settings;
         this.clock = clock;
         this.cleaner = cleaner;
-        times = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS").withZone(settings.zone());
+        times = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS", Locale.ROOT)
+                .withZone(settings.zone());
         String name = file.getFileName().toString();
         int dot = name.contains(".") ? name.lastIndexOf('.') : name.length();
         prefix = name.substring(0, dot) + "-";

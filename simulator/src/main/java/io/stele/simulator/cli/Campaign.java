@@ -5,6 +5,7 @@ import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -129,6 +130,7 @@ final class Campaign {
         synchronized (total) {
             String of = last == Long.MAX_VALUE ? "" : " of " + (last - first + 1);
             line = String.format(
+                    Locale.ROOT,
                     "%,d%s %ss  %.0f s  %.2f h simulated  %,d entries, %,d replies, %,d events checked"
                             + "  %,d crashes  %d violations",
                     total.count(Total.RUNS),

@@ -43,7 +43,8 @@ final class Report {
         StringBuilder printReached = new StringBuilder("situations reached:");
         for (Sometimes situation : Sometimes.values()) {
             if (coverage.count(situation) > 0) {
-                printReached.append(String.format("%n  %,12d  %s", coverage.count(situation), name(situation)));
+                printReached.append(
+                        String.format(Locale.ROOT, "%n  %,12d  %s", coverage.count(situation), name(situation)));
             }
         }
         System.out.println(printReached);
@@ -58,8 +59,8 @@ final class Report {
     }
 
     static void violation(Verdict verdict, String replay) {
-        System.out.println(
-                "VIOLATED by " + verdict.name() + " (trace " + String.format("%016x", verdict.traceHash()) + ")");
+        System.out.println("VIOLATED by " + verdict.name() + " (trace "
+                + String.format(Locale.ROOT, "%016x", verdict.traceHash()) + ")");
         System.out.println("  " + verdict.violation().getMessage());
         Throwable cause = verdict.violation().getCause();
         if (cause != null) {

@@ -9,6 +9,7 @@ import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.cluster.ClusterSimulation;
 import java.util.ArrayDeque;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine;
@@ -141,13 +142,13 @@ public final class SimCommand implements Callable<Integer> {
                 };
         Verdict verdict = run(number, listener);
         if (verdict.passed()) {
-            System.out.printf("trace %016x%n", verdict.traceHash());
+            System.out.printf(Locale.ROOT, "trace %016x%n", verdict.traceHash());
             Report.printReached(verdict.coverage());
             System.out.println(verdict.name() + ": nothing was violated");
             return 0;
         }
         lastLines.forEach(System.out::println);
-        System.out.printf("trace %016x%n", verdict.traceHash());
+        System.out.printf(Locale.ROOT, "trace %016x%n", verdict.traceHash());
         Report.violation(verdict, replay(number) + " --timeline");
         return 1;
     }

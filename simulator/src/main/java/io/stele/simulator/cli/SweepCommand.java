@@ -7,6 +7,7 @@ import io.stele.simulator.sweep.Script;
 import io.stele.simulator.sweep.Scripts;
 import io.stele.simulator.sweep.Sweep;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -77,7 +78,7 @@ final class SweepCommand implements Callable<Integer> {
         Sweep sweep = new Sweep(script, Ports.NO_BUGS, null);
         long calls = sweep.countCalls();
         int variants = Sweep.variants(tears);
-        System.out.printf("%s: %d calls, %d runs%n", script.name(), calls, calls * variants);
+        System.out.printf(Locale.ROOT, "%s: %d calls, %d runs%n", script.name(), calls, calls * variants);
         Campaign campaign = new Campaign(threads, Long.MAX_VALUE);
         Series series = new Series(
                 script.name() + " telling",

@@ -8,6 +8,7 @@ import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.SplittableRandom;
 
 /** Generates requests. Each has its own random stream, so it depends only on its number and the newest revision. */
@@ -309,7 +310,10 @@ public final class Workload {
     public static String name(byte[] key) {
         StringBuilder name = new StringBuilder();
         for (int i = 0; i < Math.min(key.length, 12); i++) {
-            name.append(key[i] > ' ' && key[i] < 127 ? String.valueOf((char) key[i]) : String.format("\\%02x", key[i]));
+            name.append(
+                    key[i] > ' ' && key[i] < 127
+                            ? String.valueOf((char) key[i])
+                            : String.format(Locale.ROOT, "\\%02x", key[i]));
         }
         return key.length > 12 ? name + "..." : name.toString();
     }

@@ -3,6 +3,7 @@ package io.stele.storage.wal;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.nio.ByteOrder;
+import java.util.Locale;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -100,7 +101,7 @@ final class WalDescriptor {
     private WalDescriptor() {}
 
     static String segmentName(long generation) {
-        return String.format("%s%016x%s", SEGMENT_PREFIX, generation, SEGMENT_SUFFIX);
+        return String.format(Locale.ROOT, "%s%016x%s", SEGMENT_PREFIX, generation, SEGMENT_SUFFIX);
     }
 
     /** Generation of a segment file's name; -1 if the name is not one. */

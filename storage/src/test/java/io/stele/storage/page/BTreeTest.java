@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +64,7 @@ final class BTreeTest {
     }
 
     private static byte[] number(int number) {
-        return String.format("%x", 0x1000000L + number * 157L).getBytes(StandardCharsets.UTF_8);
+        return String.format(Locale.ROOT, "%x", 0x1000000L + number * 157L).getBytes(StandardCharsets.UTF_8);
     }
 
     /** A leaf search first assumes the page's common prefix, so keys that differ only in it must not match. */

@@ -1,6 +1,7 @@
 package io.stele.storage.page;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Random;
 
 /** Generates keys of different kinds: ascending, random, long, with shared prefixes, empty. */
@@ -31,11 +32,11 @@ final class KeySource {
     }
 
     private static byte[] text(String format, int number) {
-        return String.format(format, number).getBytes(StandardCharsets.UTF_8);
+        return String.format(Locale.ROOT, format, number).getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] text(String format, int number, int suffix) {
-        return (String.format(format, number) + suffix).getBytes(StandardCharsets.UTF_8);
+        return (String.format(Locale.ROOT, format, number) + suffix).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Few distinct values, with zeros among them: long common prefixes, and keys that are prefixes of others. */

@@ -25,6 +25,7 @@ import io.stele.transport.codec.CompareResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -139,7 +140,7 @@ final class NodeEndToEndTest {
         byte[] value = new byte[3_000];
         List<CompletableFuture<?>> puts = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {
-            puts.add(client.kv().put(Bytes.of(String.format("list/%05d", i)), Bytes.of(value)));
+            puts.add(client.kv().put(Bytes.of(String.format(Locale.ROOT, "list/%05d", i)), Bytes.of(value)));
         }
         for (CompletableFuture<?> put : puts) {
             await(put);
@@ -156,7 +157,7 @@ final class NodeEndToEndTest {
         }));
         assertEquals(3_000, keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            assertEquals(Bytes.of(String.format("list/%05d", i)), keys.get(i));
+            assertEquals(Bytes.of(String.format(Locale.ROOT, "list/%05d", i)), keys.get(i));
         }
         for (CompletableFuture<?> put : overwrites) {
             await(put);

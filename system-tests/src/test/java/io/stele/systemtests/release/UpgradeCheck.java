@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -218,7 +219,12 @@ public final class UpgradeCheck {
             check(problems.isEmpty(), member.name + " reports " + problems);
         }
         check(hashes.size() == 1, "the members' histories differ at revision " + revision);
-        System.out.printf("ok  %-60s writes: %s released client, %s new client%n", step, counts.get(0), counts.get(1));
+        System.out.printf(
+                Locale.ROOT,
+                "ok  %-60s writes: %s released client, %s new client%n",
+                step,
+                counts.get(0),
+                counts.get(1));
     }
 
     private int featureLevel(UpgradedMember member) throws Exception {
