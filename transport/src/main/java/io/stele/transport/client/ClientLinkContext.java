@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 
 /** The settings of a {@link NettyClientLink}, which {@link #conclude} validates. */
@@ -17,8 +16,6 @@ public final class ClientLinkContext {
     public static final int CONNECTIONS_MAX_DEFAULT = 10_000;
 
     private static final int FRAME_SLACK_BYTES = 512 * 1024 - 64;
-    /** The ingress ring takes messages of at most an eighth of its capacity. */
-    private static final int RING_MESSAGES_MIN = 8;
     /** The lowest default limit of connections per address. */
     private static final int CONNECTIONS_PER_ADDRESS_LEAST = 100;
 
@@ -28,7 +25,11 @@ public final class ClientLinkContext {
     /** The metrics ports have their own limit too, because they need no credentials. */
     static final int METRICS_CONNECTIONS_MAX = 128;
 
-    private static final int RING_CAPACITY_MAX = 16 * 1024 * 1024;
+    /** The ring for requests to the node, which is always resident. It takes those of up to an eighth of this. */
+    static final int RING_CAPACITY = 2 * 1024 * 1024;
+
+    /** The longer requests that may wait for the node. */
+    static final int LONG_FRAME_BYTES_MAX = 14 * 1024 * 1024;
 
     final Map<SocketAddress, EarlySocket> earlySockets = new HashMap<>();
     final List<ListenPoint> listenPoints = new ArrayList<>();
@@ -252,12 +253,6 @@ public final class ClientLinkContext {
 
     int frameLengthMax() {
         return requestBytesMax + FRAME_SLACK_BYTES;
-    }
-
-    int ringCapacity() {
-        int frameLength =
-                Math.min(frameLengthMax() + Ingress.RECORD_HEADER_LENGTH + 8, RING_CAPACITY_MAX / RING_MESSAGES_MIN);
-        return BitUtil.findNextPositivePowerOfTwo(RING_MESSAGES_MIN * frameLength);
     }
 
     private static void require(boolean condition, String message) {

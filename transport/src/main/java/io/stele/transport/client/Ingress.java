@@ -1,10 +1,11 @@
 package io.stele.transport.client;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.stele.transport.LongBuffer;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
@@ -29,7 +30,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * </pre>
  *
  * <p>Two rare things travel beside the ring, as an attachment: a change of the connection's {@link Caller}, and a
- * frame that is too long for the ring. At most one such frame is queued at a time.
+ * frame that is too long for the ring. So the ring can be small, and long frames take memory only while they wait.
  */
 final class Ingress implements MessageHandler {
     static final int RECORD_HEADER_LENGTH = 3 * Long.BYTES;
@@ -45,7 +46,10 @@ final class Ingress implements MessageHandler {
     private static final int CALLER_OVERHEAD_BYTES = 256;
 
     /** Either part may be null. */
-    private record Attachment(Caller caller, DirectBuffer frame) {}
+    private record Attachment(Caller caller, LongFrame frame) {}
+
+    /** {@code pooled} is the memory of the bytes, or null if they are a {@link LongBuffer}, which may be kept. */
+    private record LongFrame(UnsafeBuffer bytes, ByteBuf pooled) {}
 
     private final ByteBuffer memory;
     private final RingBuffer ring;
@@ -54,7 +58,9 @@ final class Ingress implements MessageHandler {
     /** The heap that queued callers take. Their tokens are unverified, and the client chooses their length. */
     private final AtomicLong callerBytes = new AtomicLong();
 
-    private final AtomicBoolean hasLongFrame = new AtomicBoolean();
+    private final AtomicLong longFrameBytes = new AtomicLong();
+    private final long longFrameBytesMax;
+    private final ByteBufAllocator allocator;
 
     // The polling thread owns the rest.
     private final Long2ObjectHashMap<Caller> callers = new Long2ObjectHashMap<>();
@@ -62,7 +68,10 @@ final class Ingress implements MessageHandler {
     private ClientHandler handler;
     private long receivedNs;
 
-    Ingress(int capacity) {
+    /** A long frame of any length is queued if the other long frames take less than {@code longFrameBytesMax}. */
+    Ingress(int capacity, long longFrameBytesMax, ByteBufAllocator allocator) {
+        this.longFrameBytesMax = longFrameBytesMax;
+        this.allocator = allocator;
         memory = ByteBuffer.allocateDirect(capacity + RingBufferDescriptor.TRAILER_LENGTH);
         ring = new ManyToOneRingBuffer(new UnsafeBuffer(memory));
     }
@@ -77,8 +86,14 @@ final class Ingress implements MessageHandler {
         return receivedNs;
     }
 
-    /** Frees the ring. Call it after all threads have stopped using it. */
+    /** Frees the ring and the frames that still wait. Call it after all threads have stopped using it. */
     void free() {
+        for (Attachment attachment : attachments.values()) {
+            if (attachment.frame() != null) {
+                release(attachment.frame());
+            }
+        }
+        attachments.clear();
         BufferUtil.free(memory);
     }
 
@@ -113,17 +128,35 @@ final class Ingress implements MessageHandler {
             Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
             return write(connectionId, attachment, nowNs, frame, offset, length, tail);
         }
-        if (!hasLongFrame.compareAndSet(false, true)) {
+        int frameLength = length + tail.capacity();
+        if (longFrameBytes.getAndAdd(frameLength) >= longFrameBytesMax) {
+            longFrameBytes.addAndGet(-frameLength);
             return false;
         }
-        UnsafeBuffer copy = LongBuffer.allocate(length + tail.capacity());
-        copy.putBytes(0, frame, offset, length);
-        copy.putBytes(length, tail, 0, tail.capacity());
+        LongFrame copy = allocate(frameLength);
+        copy.bytes().putBytes(0, frame, offset, length);
+        copy.bytes().putBytes(length, tail, 0, tail.capacity());
         boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0, NO_TAIL);
         if (!isQueued) {
-            hasLongFrame.set(false);
+            release(copy);
         }
         return isQueued;
+    }
+
+    private LongFrame allocate(int length) {
+        if (length > LongBuffer.HEAP_LENGTH_MAX) {
+            return new LongFrame(LongBuffer.allocate(length), null);
+        }
+        ByteBuf pooled = allocator.directBuffer(length, length);
+        ByteBuffer view = pooled.nioBuffer(0, length);
+        return new LongFrame(new UnsafeBuffer(view, view.position(), length), pooled);
+    }
+
+    private void release(LongFrame frame) {
+        longFrameBytes.addAndGet(-frame.bytes().capacity());
+        if (frame.pooled() != null) {
+            frame.pooled().release();
+        }
     }
 
     private boolean write(
@@ -184,9 +217,12 @@ final class Ingress implements MessageHandler {
         caller = callers.getOrDefault(connectionId, Caller.ANONYMOUS);
         receivedNs = buffer.getLong(index + RECEIVED_OFFSET);
         if (attachment != null && attachment.frame() != null) {
-            hasLongFrame.set(false);
-            handler.onRequest(
-                    connectionId, attachment.frame(), 0, attachment.frame().capacity());
+            UnsafeBuffer frame = attachment.frame().bytes();
+            try {
+                handler.onRequest(connectionId, frame, 0, frame.capacity());
+            } finally {
+                release(attachment.frame());
+            }
         } else {
             handler.onRequest(connectionId, buffer, index + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
         }

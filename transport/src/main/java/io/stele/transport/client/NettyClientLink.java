@@ -108,7 +108,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         threads = new NetworkThreads(
                 "stele-net", context.loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
         threads.start(); // Netty would wait forever for a bind on a thread that cannot start
-        ingress = new Ingress(context.ringCapacity());
+        ingress = new Ingress(
+                ClientLinkContext.RING_CAPACITY, ClientLinkContext.LONG_FRAME_BYTES_MAX, context.localAllocator);
         drivenLoop = context.driven ? threads.drivenLoop() : null;
         NetworkLoop[] own = new NetworkLoop[context.loopCount];
         if (context.driven) {

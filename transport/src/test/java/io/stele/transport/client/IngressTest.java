@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.stele.transport.Requests;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
@@ -12,8 +14,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class IngressTest {
+    private static final int LONG_FRAME_BYTES_MAX = 15_000;
+
+    private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+
     @AutoClose("free")
-    private final Ingress ingress = new Ingress(8 * 1024);
+    private final Ingress ingress = new Ingress(8 * 1024, LONG_FRAME_BYTES_MAX, allocator);
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final ClientLinkContract.Recorder recorder = new ClientLinkContract.Recorder();
@@ -55,7 +61,7 @@ class IngressTest {
     }
 
     @Test
-    void shouldQueueOneLongFrameAtATimeInOrder() {
+    void shouldQueueLongFramesWithinTheirBudgetAndInOrder() {
         recorder.connected.add(1L);
         assertTrue(ingress.offerRequest(1, null, 0, buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[20_000])));
         assertTrue(ingress.offerRequest(1, null, 0, buffer, 0, Requests.put(buffer, 0, 2, "key", new byte[1])));
@@ -65,6 +71,29 @@ class IngressTest {
         assertTrue(ingress.offerRequest(1, null, 0, buffer, 0, length));
         ingress.poll(recorder, 10);
         assertEquals(List.of(1L, 2L, 3L), recorder.correlationIds);
+    }
+
+    @Test
+    void shouldHoldMemoryForLongFramesOnlyWhileTheyWait() {
+        recorder.connected.add(1L);
+        Random random = new Random(7);
+        List<Long> accepted = new ArrayList<>();
+        for (long id = 0; id < 5_000; id++) {
+            int length =
+                    Requests.put(buffer, 0, id, "key", new byte[random.nextInt(random.nextBoolean() ? 900 : 5000)]);
+            if (ingress.offerRequest(1, null, 0, buffer, 0, length)) {
+                accepted.add(id);
+            }
+            assertTrue(allocator.metric().usedDirectMemory() < LONG_FRAME_BYTES_MAX + 5100, "request " + id);
+            if (random.nextInt(20) == 0) {
+                ingress.poll(recorder, 1 + random.nextInt(30));
+            }
+        }
+        while (ingress.poll(recorder, 10) > 0) {
+            assertTrue(recorder.correlationIds.size() <= accepted.size());
+        }
+        assertEquals(accepted, recorder.correlationIds);
+        assertEquals(0, allocator.metric().usedDirectMemory());
     }
 
     @Test
