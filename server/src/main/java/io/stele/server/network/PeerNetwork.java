@@ -4,6 +4,7 @@ import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
+import io.stele.server.platform.LinuxMemory;
 import io.stele.server.platform.PeerBuffers;
 import io.stele.transport.peer.AeronPeerLink;
 import io.stele.transport.peer.PeerAddress;
@@ -73,6 +74,7 @@ public final class PeerNetwork implements AutoCloseable {
                 .dialer(dialer)
                 .directory(buffers.directory())
                 .inMemory(buffers.inMemory())
+                .sparseFiles(LinuxMemory.INSTANCE)
                 .fallbackDirectory(PeerBuffers.onDisk(config.dataDirectory()))
                 .pathMtu(cluster.peerMtu())
                 .frameLengthMax(FRAME_LENGTH_MAX)

@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
@@ -60,7 +61,7 @@ public final class AeronPeerLink implements PeerLink {
     private final IncomingStreams incoming = new IncomingStreams(this::onPiece, this::reset);
     private final DatagramLayer datagrams;
     private final Consumer<InetSocketAddress> absences = this::onAbsent;
-    private final BufferBacking backing = new BufferBacking(this::onError);
+    private final BufferBacking backing;
     private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
     private final List<Peer> inOrder = new ArrayList<>();
     private PeerDriver driver;
@@ -98,7 +99,8 @@ public final class AeronPeerLink implements PeerLink {
         datagrams = new DatagramLayer(context, counters, refusalLog, sessions, this::onSetup);
         authenticator = new FrameAuthenticator(gate, this::keysOf);
         keyExchange = new KeyExchange(context.identity, context.clock, context.dialer::isRevoked);
-        listeners = new PeerListeners(context.listen, incoming, this::onError);
+        backing = new BufferBacking(context);
+        listeners = new PeerListeners(context.listen, incoming, backing::add, this::onError);
         listeners.advertise(context.advertise);
         nextCareNs = context.clock.nanoTime();
         nextLookNs = nextCareNs;
@@ -213,6 +215,7 @@ public final class AeronPeerLink implements PeerLink {
     private void closeDriver() {
         inOrder.forEach(peer -> peer.route.close());
         listeners.onDriverClosed();
+        backing.clear();
         CloseHelper.close(driver);
         driver = null;
         hasUnflushed = false;
@@ -236,9 +239,11 @@ public final class AeronPeerLink implements PeerLink {
                         .sessionId(sessions.outgoing(stream.receiver(), stream.streamKind(), attempt))
                         .termLength(PeerDriver.termLength(stream.streamKind()))
                         .build();
-                stream.open(driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.streamKind())));
+                ExclusivePublication publication =
+                        driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.streamKind()));
+                stream.open(publication);
                 unusedAttempts.remove(destination);
-                backing.onNewStream();
+                backing.add(publication);
             }
         }
     }
@@ -418,9 +423,7 @@ public final class AeronPeerLink implements PeerLink {
             inOrder.get(i).renewal.onTick(nowNs);
         }
         listeners.onTick(nowNs);
-        if (context.inMemory) {
-            backing.onTick(PeerDriver.buffersIn(context.directory), inOrder.size());
-        }
+        backing.onTick(inOrder.size());
     }
 
     /** Restarts the driver if it needs that; returns whether there is one. */
@@ -526,7 +529,6 @@ public final class AeronPeerLink implements PeerLink {
     /** A peer is starting a stream. Called on the driver's thread. */
     private void onSetup() {
         listeners.refreshSoon();
-        backing.onNewStream();
     }
 
     private void onError(Throwable error) {

@@ -47,13 +47,15 @@ final class PeerDriver implements AutoCloseable {
      */
     static final int SESSIONS_MAX = 64;
 
+    /** The most bytes that a peer may send beyond those that have been polled. The same in every release. */
+    static final int WINDOW_MAX = 1024 * 1024;
+
     private static final long TIMEOUT_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final int FIRST_STREAM_ID = 1;
     private static final int URGENT_TERM_LENGTH = 256 * 1024;
     private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
     private static final int IPV6_AND_UDP_HEADER_LENGTH = 48;
-    private static final int WINDOW_MAX = 1024 * 1024;
     private static final int SOCKET_BUFFER_MAX = 2 * 1024 * 1024;
     private static final int CONTROL_BUFFER_LENGTH = 1024 * 1024;
 

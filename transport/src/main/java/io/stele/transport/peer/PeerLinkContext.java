@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import io.stele.transport.platform.SparseFiles;
 import io.stele.transport.platform.UdpOffload;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -31,6 +32,8 @@ public final class PeerLinkContext {
     long livenessNs = TimeUnit.SECONDS.toNanos(1); // tests raise it
 
     long timeoutNs = TimeUnit.SECONDS.toNanos(10); // tests lower it
+    int backingPeriodTicks = BufferBacking.PERIOD_TICKS; // tests lower it
+    SparseFiles sparseFiles = SparseFiles.NONE;
     Consumer<String> log = line -> {};
     Consumer<String> info = line -> {};
     UdpOffload offload = UdpOffload.NONE;
@@ -75,6 +78,12 @@ public final class PeerLinkContext {
      */
     public PeerLinkContext inMemory(boolean value) {
         inMemory = value;
+        return this;
+    }
+
+    /** Lets buffers in memory take only the pages that their traffic needs. */
+    public PeerLinkContext sparseFiles(SparseFiles value) {
+        sparseFiles = value;
         return this;
     }
 

@@ -1,6 +1,7 @@
 package io.stele.transport.peer;
 
 import io.aeron.Aeron;
+import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class PeerListeners {
 
     private final List<PeerAddress> urls;
     private final IncomingStreams streams;
+    private final Consumer<Image> newImages;
     private final Consumer<Throwable> errors;
     private final BackgroundTask resolver;
     private final List<Listener> listeners = new ArrayList<>();
@@ -41,9 +43,11 @@ final class PeerListeners {
     private long nextRefreshNs;
     private Aeron aeron;
 
-    PeerListeners(List<PeerAddress> urls, IncomingStreams streams, Consumer<Throwable> errors) {
+    PeerListeners(
+            List<PeerAddress> urls, IncomingStreams streams, Consumer<Image> newImages, Consumer<Throwable> errors) {
         this.urls = urls;
         this.streams = streams;
+        this.newImages = newImages;
         this.errors = errors;
         resolver = new BackgroundTask("stele-resolve", errors);
     }
@@ -117,14 +121,16 @@ final class PeerListeners {
         String channel = PeerDriver.channel(address).build();
         for (StreamKind streamKind : StreamKind.values()) {
             Subscription subscription = aeron.addSubscription(
-                    channel,
-                    PeerDriver.streamId(streamKind),
-                    image -> streams.onAvailable(image, aeron.countersReader()),
-                    streams::onUnavailable);
+                    channel, PeerDriver.streamId(streamKind), this::onAvailable, streams::onUnavailable);
             listeners.add(
                     streamKind == StreamKind.URGENT ? 0 : listeners.size(), new Listener(streamKind, subscription));
         }
         bound.add(address);
+    }
+
+    private void onAvailable(Image image) {
+        streams.onAvailable(image, aeron.countersReader());
+        newImages.accept(image);
     }
 
     /** Polls the stream kinds up to {@code last}, URGENT first. */

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /** Relays datagrams between a public port and a member's real one, and records them. Driven by the test's thread. */
@@ -25,9 +26,16 @@ final class UdpTap implements AutoCloseable {
 
     private final List<byte[]> relayed = new ArrayList<>();
 
+    private BooleanSupplier isLost = () -> false;
+
     UdpTap(int port, int memberPort) throws IOException {
         front = open(port);
         member = new InetSocketAddress(InetAddress.getLoopbackAddress(), memberPort);
+    }
+
+    /** Drops the datagrams to the member for which this is true. */
+    void lose(BooleanSupplier value) {
+        isLost = value;
     }
 
     boolean hasSeen(String text) {
@@ -57,7 +65,9 @@ final class UdpTap implements AutoCloseable {
                 bySender.put(from, open(0));
             }
             relayed.add(Arrays.copyOf(buffer.array(), buffer.limit()));
-            bySender.get(from).send(buffer, member);
+            if (!isLost.getAsBoolean()) {
+                bySender.get(from).send(buffer, member);
+            }
         }
         for (Map.Entry<SocketAddress, DatagramChannel> back : bySender.entrySet()) {
             while (receive(back.getValue()) != null) {
