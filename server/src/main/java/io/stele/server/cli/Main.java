@@ -14,6 +14,7 @@ import io.stele.server.config.Version;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.RollbackDetectedException;
+import io.stele.server.platform.MemoryReturn;
 import io.stele.server.platform.NameCache;
 import io.stele.server.platform.NativeLibraries;
 import io.stele.server.platform.ThreadScheduling;
@@ -130,7 +131,9 @@ public final class Main implements Callable<Integer> {
         NativeLibraries.skipSystemSearch();
         LoggerFactory.getILoggerFactory();
         if (isServer) {
-            ClientListeners.preloadFrontEnds();
+            Thread loader = new Thread(ClientListeners::preloadFrontEnds, "stele-preload");
+            loader.setDaemon(true);
+            loader.start();
         }
     }
 
@@ -356,10 +359,11 @@ public final class Main implements Callable<Integer> {
                 exitCode = FAILED;
                 return exitCode;
             }
+            MemoryReturn memory = new MemoryReturn(System.nanoTime());
             while (!server.isRemoved()
                     && !server.isClone()
                     && !stopRequested.await(ENDED_POLL_MS, TimeUnit.MILLISECONDS)) {
-                // poll until the member has to stop
+                memory.poll(System.nanoTime());
             }
             exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
             log().info(reason(server));
