@@ -25,6 +25,11 @@ stele_root=${stele_root:-/}
 stele_modules=(membership consensus storage index protocol transport machine backup server client ctl gateway
     simulator perf)
 
+# shellcheck disable=SC2034 # bin/stele and bin/stelectl use it
+# For the server and stelectl. Their heaps are small, and the other collectors need more threads, memory and start-up
+# time. The JVM's counters would be a mapped file in /tmp, and a write to it can stall a collection for a busy disk.
+stele_small_jvm=(-XX:+UseSerialGC -XX:-UsePerfData)
+
 stele_die() {
     echo "${0##*/}: $1" >&2
     exit 1
@@ -147,6 +152,8 @@ stele_find_classpath() {
         for jar in "${jars[@]}"; do
             [[ -r $stele_root/$jar ]] || stele_die "cannot read $stele_root/$jar: install again"
             if [[ $jar == lib/stele-server-* ]]; then stele_release=${jar#lib/stele-server-}; fi
+            # stelectl does not log, but Netty would start the server's logging library if it found it.
+            if [[ $module == ctl && ($jar == lib/slf4j-* || $jar == lib/logback-*) ]]; then continue; fi
             stele_classpath+=$stele_root/$jar:
         done
         stele_classpath=${stele_classpath%:}
@@ -203,10 +210,15 @@ stele_find_archive() {
         if [[ -t 2 ]]; then echo "stele: creating the class data archive for faster starts…" >&2; fi
         # Remove the temporary archives of killed training runs.
         find "${archive%/*}" -name "${archive##*/}.*" -mmin +2 -delete 2>/dev/null || true
+        # The JVM archives the classes that the training run has loaded.
         "$stele_java" -XX:ArchiveClassesAtExit="$archive.$$" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
             ${boot_flag:+"$boot_flag"} -cp "$classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
             mv -f "$archive.$$" "$archive" || rm -f "$archive.$$"
     fi
+    # The archive is mapped at the address that it was made for, which is a diagnostic option. At a random address, the
+    # JVM would rewrite nearly every page of it at each start, and each process would hold its own copy.
+    stele_archive_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+    # Archived classes need no parsing and no verification.
     if [[ -f $archive ]]; then stele_archive_flags+=("-XX:SharedArchiveFile=$archive"); fi
 }
 
