@@ -35,7 +35,6 @@ public final class EtcdFrontEnd implements FrontEnd {
     private final Http1Protocol metrics = new Http1Protocol((channel, received) ->
             move(channel, received, (gateway, moved, bytes) -> gateway.adoptMetrics(moved, bytes)));
     private final Executor opener;
-    private CompletableFuture<Void> warmingUp = CompletableFuture.completedFuture(null);
     private GatewayThreads threads;
     private CompletableFuture<Gateway> opening;
     private boolean isClosed;
@@ -52,8 +51,8 @@ public final class EtcdFrontEnd implements FrontEnd {
     }
 
     @Override
-    public synchronized void preload() {
-        warmingUp = WarmUp.start();
+    public void preload() {
+        MessageClasses.load();
     }
 
     @Override
@@ -73,7 +72,12 @@ public final class EtcdFrontEnd implements FrontEnd {
         GatewayThreads started = new GatewayThreads(context.link().ioHandlers());
         threads = started;
         started.start();
-        opening = warmingUp.thenApplyAsync(warm -> new Gateway(context, started), opener);
+        opening = CompletableFuture.supplyAsync(
+                () -> {
+                    MessageClasses.load();
+                    return new Gateway(context, started);
+                },
+                opener);
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** If the training run fails, {@code bin/stele} only starts more slowly, so nothing else would show it. */
 final class CdsTrainingTest {
     @Test
-    void shouldRestoreAndJoinWithoutTheOperatorsDirectories(@TempDir Path directory) throws Exception {
+    void shouldRunTheSampleLoadWithoutTheOperatorsDirectories(@TempDir Path directory) throws Exception {
         Path wal = directory.resolve("wal");
         ProcessBuilder command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -30,7 +30,7 @@ final class CdsTrainingTest {
         String log = new String(process.getInputStream().readAllBytes(), UTF_8);
 
         assertEquals(0, process.waitFor(), log);
-        assertTrue(log.contains("restored 1 keys") && log.contains("received the snapshot"), log);
+        assertTrue(log.contains("of 24 sample requests succeeded"), log);
         assertFalse(Files.exists(wal));
     }
 }

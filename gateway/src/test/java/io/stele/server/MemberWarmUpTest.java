@@ -5,15 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.node.agent.FailStop;
+import io.stele.server.warmup.SampleLoad;
 import io.stele.server.warmup.ScratchCluster;
 import io.stele.server.warmup.WarmUp;
-import io.stele.server.warmup.WarmUpLoad;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -22,20 +27,26 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The server's warm-up. It is tested in this module because the load includes the gateway's gRPC client. */
@@ -44,17 +55,29 @@ import picocli.CommandLine;
 class MemberWarmUpTest {
     private static final String HOST = "127.0.0.1";
     private static final long FOR_EVER_NS = TimeUnit.HOURS.toNanos(1);
+    private static final String LONG = "warming up for at most";
     private static final int REQUEST_COUNT = 600;
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final FailStop failStop = (agent, cause) -> failures.add(cause);
-    private final int[] peerPorts = FreePorts.find(2);
+    private final int[] peerPorts = FreePorts.find(3);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(WarmUp.class);
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @TempDir
     private Path directory;
 
+    @BeforeEach
+    void recordTheLog() {
+        log.start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(log);
+    }
+
     @AfterEach
     void checkNothingFailed() {
+        logger.detachAppender(log);
+        logger.setLevel(null);
         assertEquals(List.of(), failures);
     }
 
@@ -69,9 +92,9 @@ class MemberWarmUpTest {
                 "--peer-auto-tls");
         Path scratch = directory.resolve("scratch");
 
-        try (ScratchCluster cluster = new ScratchCluster(real, scratch);
-                WarmUpLoad load = new WarmUpLoad()) {
-            assertTrue(cluster.start(Server::launchScratch, load, failStop, () -> false));
+        try (ScratchCluster cluster = new ScratchCluster(real, scratch, true);
+                SampleLoad load = new SampleLoad()) {
+            assertTrue(cluster.start(Server.scratchLauncher(), load, failStop, () -> false));
             load.run(REQUEST_COUNT, () -> false);
 
             // A stall of this JVM may cost the scratch leader its term, and with it one batch.
@@ -81,24 +104,65 @@ class MemberWarmUpTest {
     }
 
     @Test
-    void shouldReplicateBehindClosedPortsUntilTheClusterNeedsIt() throws Exception {
+    void shouldRunEachRequestOnceInANewCluster() throws Exception {
         CompletableFuture<Server> other = CompletableFuture.supplyAsync(() -> Server.launch(member(0), failStop));
         try (Server cold = Server.launch(member(1), failStop, FOR_EVER_NS);
                 Server warm = other.join()) {
-            int port = cold.clientUrls().get(0).port();
-            assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
-            assertEquals(200, probe(cold, "/livez"));
-            assertEquals(503, probe(cold, "/readyz"));
-            assertEquals(503, probe(cold, "/health"));
+            post(warm, "put", "{\"key\":\"aw==\"}"); // a client of the first member does not prolong it
 
-            assertTrue(post(warm, "put", "{\"key\":\"aw==\"}").contains("\"revision\":\"2\""));
             assertTrue(cold.awaitWarmUp(() -> false));
-            assertEquals(200, probe(cold, "/readyz"));
 
+            assertWarmedUpOnce();
+            String metrics = get(cold, "/metrics");
+            assertFalse(metrics.lines().anyMatch(line -> line.matches("grpc_server_.* [1-9].*")), metrics);
             String all = post(cold, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
             assertTrue(all.contains("\"count\":\"1\"") && all.contains("\"revision\":\"2\""), all);
         }
         assertFalse(Files.exists(directory.resolve("m1").resolve(WarmUp.DIRECTORY)));
+    }
+
+    @Test
+    void shouldWarmUpLongBehindClosedPortsOnlyWhenRejoiningAClusterInUse() throws Exception {
+        List<CompletableFuture<Server>> others = Stream.of(0, 1)
+                .map(number -> CompletableFuture.supplyAsync(
+                        () -> Server.launch(member(number, 3), failStop), task -> new Thread(task).start()))
+                .toList();
+        try (Server first = others.get(0).join();
+                Server second = others.get(1).join()) {
+            Server.launch(member(2, 3), failStop).close();
+            try (Server restarted = Server.launch(member(2, 3), failStop, FOR_EVER_NS)) {
+                assertTrue(restarted.awaitWarmUp(() -> false));
+                assertWarmedUpOnce();
+            }
+            assertTrue(post(first, "put", "{\"key\":\"aw==\"}").contains("\"revision\":\"2\""));
+
+            try (Server cold = Server.launch(member(2, 3), failStop, FOR_EVER_NS)) {
+                assertFalse(cold.awaitWarmUp(() -> lines().stream().anyMatch(line -> line.startsWith(LONG))));
+                int port = cold.clientUrls().get(0).port();
+                assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+                assertEquals(200, probe(cold, "/livez"));
+                assertEquals(503, probe(cold, "/readyz"));
+                assertEquals(503, probe(cold, "/health"));
+
+                CloseHelper.close(second.node().status().leads() ? first : second);
+
+                assertTrue(cold.awaitWarmUp(() -> false));
+                String all = post(cold, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
+                assertTrue(all.contains("\"count\":\"1\"") && all.contains("\"revision\":\"2\""), all);
+            }
+        }
+        assertFalse(Files.exists(directory.resolve("m2").resolve(WarmUp.DIRECTORY)));
+    }
+
+    private void assertWarmedUpOnce() {
+        assertEquals(1, lines().size(), lines()::toString);
+        assertTrue(lines().get(0).endsWith(": 12 of 12 sample requests succeeded"), lines()::toString);
+    }
+
+    private List<String> lines() {
+        synchronized (log) { // the appender's lock
+            return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        }
     }
 
     @Test
@@ -153,13 +217,19 @@ class MemberWarmUpTest {
     }
 
     private ServerConfig member(int number) {
+        return member(number, 2);
+    }
+
+    private ServerConfig member(int number, int memberCount) {
         return config(
                 "m" + number,
                 "--listen-client-urls=http://127.0.0.1:0",
                 "--listen-metrics-urls=http://127.0.0.1:0",
                 "--election-timeout=1000",
                 "--listen-peer-urls=" + peerUrl(number),
-                "--initial-cluster=m0=" + peerUrl(0) + ",m1=" + peerUrl(1));
+                IntStream.range(0, memberCount)
+                        .mapToObj(i -> "m" + i + "=" + peerUrl(i))
+                        .collect(Collectors.joining(",", "--initial-cluster=", "")));
     }
 
     private ServerConfig config(String name, String... flags) {
@@ -171,6 +241,13 @@ class MemberWarmUpTest {
 
     private static ServerOptions options(String... flags) {
         return CommandLine.populateCommand(new ServerOptions(), flags);
+    }
+
+    private static String get(Server server, String path) throws IOException {
+        try (InputStream in =
+                URI.create(server.metricsUrls().get(0) + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static int probe(Server server, String path) throws IOException {

@@ -123,7 +123,12 @@ public final class Server implements AutoCloseable {
         return new Launch(config, failStop, warmUpTimeoutNs, false).run();
     }
 
-    static ScratchMember launchScratch(ServerConfig config, FailStop failStop) {
+    /** Starts the members of a scratch cluster. Not for applications. */
+    public static ScratchMember.Launcher scratchLauncher() {
+        return Server::launchScratch;
+    }
+
+    private static ScratchMember launchScratch(ServerConfig config, FailStop failStop) {
         Server server = new Launch(config, failStop, 0, true).open();
         return new ScratchMember(
                 server.node, server.link, server.clientUrls().get(0).port(), server::abandon);

@@ -1,14 +1,23 @@
 package io.stele.server.cli;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.stele.server.Server;
+import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
+import io.stele.server.node.agent.FailStop;
+import io.stele.server.platform.MemoryReturn;
+import io.stele.server.platform.PeerBuffers;
 import io.stele.server.platform.ThreadScheduling;
-import io.stele.transport.platform.FreePorts;
+import io.stele.server.warmup.SampleLoad;
+import io.stele.server.warmup.ScratchCluster;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -16,20 +25,22 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
  * The CDS training run, which {@code bin/stele} starts once after each build. In a temporary directory and on the
- * loopback interface, it starts a member, restores its snapshot, and adds a learner to the restored one. The JVM
- * then archives the classes of all that. Flags in the environment have no effect on it.
+ * loopback interface, it starts a member from flags, and sends the sample load to a scratch cluster. The JVM then
+ * archives the classes of all that. Flags in the environment have no effect on it.
  */
-@Command(name = "rehearse", hidden = true, description = "Starts and stops two members; for preparing fast starts.")
+@Command(name = "rehearse", hidden = true, description = "Runs the sample load once; for preparing fast starts.")
 final class CdsTrainingCommand implements Callable<Integer> {
-    private static final int SEGMENT_BYTES = 4 * 1024 * 1024;
-    private static final String LOOPBACK = "http://127.0.0.1:";
     private static final long TIMEOUT_SECONDS = 60;
+
+    private static final FailStop FAIL = (agent, cause) -> {
+        throw new IllegalStateException(agent + " failed", cause);
+    };
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException, TimeoutException {
@@ -40,70 +51,50 @@ final class CdsTrainingCommand implements Callable<Integer> {
             return training.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } finally {
             LogSetup.close();
-            deleteTree(directory);
+            PeerBuffers.deleteTree(directory);
         }
     }
 
     private static int train(Path directory) throws IOException {
-        int[] ports = FreePorts.find(3);
-        String firstUrl = LOOPBACK + ports[0];
-        String secondUrl = LOOPBACK + ports[1];
-        Path snapshot = directory.resolve("snapshot");
-        try (Server saved = launch(directory, "saved", firstUrl, "--listen-client-urls=" + LOOPBACK + ports[2])) {
+        ServerConfig config = configure(
+                "--data-dir=" + directory.resolve("member"),
+                "--listen-client-urls=http://127.0.0.1:0",
+                "--wal-segment-bytes=4194304");
+        try (Server server = Server.launch(config, FAIL)) {
             ThreadScheduling.deferStartUpAndCompilers();
-            FirstRequests.send(clientPort(saved));
-            Files.write(snapshot, FirstRequests.snapshot(clientPort(saved)));
+            new MemoryReturn(System.nanoTime()).poll(System.nanoTime());
+            String url = server.clientUrls().get(0).toString();
+            fetch(url + "/health", null);
+            fetch(url + "/metrics", null);
+            fetch(url + "/v3/kv/put", "{\"key\":\"aw==\"}");
         }
-
-        List<String> restore = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
-        restore.addAll(memberFlags(directory, "m1", firstUrl));
-        int exitCode = Main.commandLine(restore).execute(restore.toArray(String[]::new));
-        if (exitCode != 0) {
-            return exitCode;
-        }
-
-        try (Server leader = launch(directory, "m1", firstUrl)) {
-            FirstRequests.addLearner(clientPort(leader), secondUrl);
-            String cluster = "--initial-cluster=m1=" + firstUrl + ",m2=" + secondUrl;
-            Server learner = launch(directory, "m2", secondUrl, cluster, "--initial-cluster-state=existing");
-            try (learner) {
-                FirstRequests.send(clientPort(leader));
-            }
+        try (ScratchCluster cluster = new ScratchCluster(config, directory.resolve("scratch"), true);
+                SampleLoad load = new SampleLoad()) {
+            cluster.start(Server.scratchLauncher(), load, FAIL, () -> false);
+            LoggerFactory.getLogger(CdsTrainingCommand.class)
+                    .info("{} of {} sample requests succeeded", load.succeededCount(), load.sentCount());
         }
         return 0;
     }
 
-    private static List<String> memberFlags(Path directory, String name, String peerUrl) {
-        return List.of(
-                "--name=" + name,
-                "--data-dir=" + directory.resolve(name),
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--initial-cluster-token=" + directory);
+    private static ServerConfig configure(String... flags) {
+        CommandLine command =
+                Main.commandLine(List.of(flags)).setDefaultValueProvider(ServerOptions.defaults(Map.of(), flags));
+        command.parseArgs(flags);
+        return command.<Main>getCommand().configure();
     }
 
-    private static Server launch(Path directory, String name, String peerUrl, String... overrides) {
-        List<String> flags = new ArrayList<>(memberFlags(directory, name, peerUrl));
-        flags.add("--listen-peer-urls=" + peerUrl);
-        flags.add("--listen-client-urls=" + LOOPBACK + 0);
-        flags.add("--wal-segment-bytes=" + SEGMENT_BYTES);
-        flags.addAll(List.of(overrides));
-        String[] args = flags.toArray(String[]::new);
-        CommandLine command = Main.commandLine(flags).setDefaultValueProvider(ServerOptions.defaults(Map.of(), args));
-        command.parseArgs(args);
-        return Server.launch(command.<Main>getCommand().configure(), (agent, cause) -> {
-            throw new IllegalStateException(agent + " failed", cause);
-        });
-    }
-
-    private static int clientPort(Server server) {
-        return server.clientUrls().get(0).port();
-    }
-
-    private static void deleteTree(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
+    /** Loads the HTTP server's classes. {@code body} is null for a GET. */
+    private static void fetch(String url, String body) throws IOException {
+        URLConnection connection = URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setRequestProperty("Connection", "close");
+        if (body != null) {
+            connection.setRequestProperty("Content-Type", "application/json");
+            connection.setDoOutput(true);
+            connection.getOutputStream().write(body.getBytes(US_ASCII));
+        }
+        try (InputStream response = connection.getInputStream()) {
+            response.readAllBytes();
         }
     }
 }

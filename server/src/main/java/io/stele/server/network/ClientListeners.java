@@ -58,10 +58,9 @@ public final class ClientListeners implements AutoCloseable {
             }
         }
         ServiceLoader.load(FrontEnd.class).forEach(frontEnds::add);
-        frontEnds.forEach(FrontEnd::preload);
     }
 
-    /** Lets the front ends load their code in the background, before the member's configuration is known. */
+    /** Lets the front ends load their code on the calling thread, before the member's configuration is known. */
     public static void preloadFrontEnds() {
         ServiceLoader.load(FrontEnd.class).forEach(FrontEnd::preload);
     }

@@ -115,8 +115,7 @@ public final class NodeAgent implements Agent {
                 new LeaderHealth(log.leadership(), disk, state, handshake, cpuClock, config.electionTimeoutNs(), nowNs);
         transfer =
                 new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
-        warmUp = new WarmUpPolicy(
-                raft, state, peers, health, diagnostics.counters().snapshots(), nowNs);
+        warmUp = new WarmUpPolicy(raft, peers, health, diagnostics.counters().snapshots(), nowNs);
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);

@@ -26,18 +26,11 @@ import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /**
- * A leader and a follower inside this process, on the loopback interface, with data that is thrown away. They run the
- * same code as the real member, with TLS where it has TLS, and share nothing else with it.
- *
- * <p>The member starts a leader and a follower inside its own process, on the loopback interface, with TLS if it has
- * TLS. It sends both 30,000 native and gRPC requests: puts, reads, transactions, deletes and lease grants, beside
- * watches. The scratch members use about 150 MB under {@code .warm-up} in the data directory, and share no data,
- * metrics or log with the real one. They run at low CPU priority. Authentication is not exercised. The TLS and AES-GCM
- * paths add compiler work, so a secured member takes longer to reach full speed.
+ * Members inside this process, on the loopback interface, with data that is thrown away. They run the same code as the
+ * real member, with TLS where it has TLS, and share no data, metrics or log with it. Authentication is not exercised.
  */
 public final class ScratchCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
-    private static final int MEMBER_COUNT = 2;
     private static final int HEARTBEAT_MS = 20;
     private static final int ELECTION_TIMEOUT_MS = 300;
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
@@ -48,27 +41,30 @@ public final class ScratchCluster implements AutoCloseable {
 
     private final ServerConfig real;
     private final Path directory;
+    private final int memberCount;
     private final boolean hasClientTls;
     private final boolean hasPeerTls;
     private final List<ScratchMember> members = new ArrayList<>();
     private TlsSettings tls = TlsSettings.NONE;
 
-    public ScratchCluster(ServerConfig real, Path directory) {
+    /** Without a follower, the one member starts sooner, and does not run the code of replication. */
+    public ScratchCluster(ServerConfig real, Path directory, boolean hasFollower) {
+        memberCount = hasFollower ? 2 : 1;
         this.real = real;
         this.directory = directory;
         hasClientTls = real.listenClientUrls().stream().anyMatch(ListenUrl::isTls);
-        hasPeerTls = real.cluster().listenPeerUrls().stream().anyMatch(ListenUrl::isTls);
+        hasPeerTls = hasFollower && real.cluster().listenPeerUrls().stream().anyMatch(ListenUrl::isTls);
     }
 
-    /** Starts the members and connects the load to them; false if it was stopped first. */
-    public boolean start(ScratchMember.Launcher launcher, WarmUpLoad load, FailStop failStop, BooleanSupplier isStopped)
+    /** Starts the members and connects the load, which runs each request path once; false if it was stopped first. */
+    public boolean start(ScratchMember.Launcher launcher, SampleLoad load, FailStop failStop, BooleanSupplier isStopped)
             throws IOException {
         Files.createDirectory(directory);
         if (hasClientTls || hasPeerTls) {
             CertificateAuthority authority = CertificateAuthority.create(directory, "ca");
             tls = authority.settings(authority.issue("warm-up", HOST)).build();
         }
-        List<InitialMember> initial = Arrays.stream(FreePorts.find(MEMBER_COUNT))
+        List<InitialMember> initial = Arrays.stream(FreePorts.find(memberCount))
                 .mapToObj(port -> new InitialMember("m" + port, List.of(url(port, hasPeerTls))))
                 .toList();
         String token = UUID.randomUUID().toString();

@@ -1,7 +1,11 @@
 package io.stele.server.warmup;
 
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.Node;
+import io.stele.server.node.NodeStatus;
+import io.stele.server.platform.MemoryReturn;
 import io.stele.server.platform.PeerBuffers;
 import io.stele.server.platform.ThreadScheduling;
 import java.io.IOException;
@@ -11,15 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to a {@link ScratchCluster} on a thread of its own, so that the JVM has compiled the request paths
- * before the first client arrives. A failure ends the warm-up and nothing else.
+ * Sends the {@link SampleLoad} to a {@link ScratchCluster}, on a thread of its own, before a cluster member opens its
+ * client ports. A failure ends the warm-up and nothing else.
+ *
+ * <p>In a new cluster each request path runs once, which loads its classes: no other member can serve the users, and
+ * they are waiting. A member that rejoins a cluster in use runs the paths until the JVM has compiled them.
  */
 public final class WarmUp implements AutoCloseable {
     /** Inside the data directory. */
     public static final String DIRECTORY = ".warm-up";
 
     /** Enough for the first compiler to reach all request paths, and the optimizing one their inner loops. */
-    private static final int REQUEST_COUNT = 30_000;
+    private static final int LONG_REQUEST_COUNT = 30_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final InheritableThreadLocal<Boolean> IS_SCRATCH = new InheritableThreadLocal<>();
@@ -32,16 +39,21 @@ public final class WarmUp implements AutoCloseable {
     /** The last twentieth of the time is for stopping the scratch members. */
     private static final int CLEAN_UP_SHARE = 20;
 
+    /** The revision of a cluster that has never had a write. */
+    private static final long FIRST_REVISION = 1;
+
     private final ServerConfig config;
     private final Node node;
     private final ScratchMember.Launcher launcher;
     private final Runnable openPorts;
     private final long beganNs = System.nanoTime();
     private final long timeoutNs;
-    private final boolean isJoining;
+    private final boolean isBootstrapping;
     private Thread thread;
+    private boolean isLong;
     private boolean isOver;
     private volatile boolean isStopped;
+    private volatile boolean isClosed;
     private volatile Throwable failure;
 
     /** Call it before the node's threads start, with the client ports closed. {@code timeoutNs} may be 0. */
@@ -51,15 +63,16 @@ public final class WarmUp implements AutoCloseable {
         this.node = node;
         this.timeoutNs = timeoutNs;
         this.openPorts = openPorts;
-        isJoining = node.state().machine().members().membership().isEmpty();
+        isBootstrapping = isNew(node.state().machine().members());
         deleteLeftovers();
         isStopped = timeoutNs == 0 || node.others().isEmpty() || !isAffordable();
-        if (!isStopped) {
-            LOG.info(
-                    "warming up for at most {} ms before opening the client ports; replicating and voting meanwhile",
-                    TimeUnit.NANOSECONDS.toMillis(timeoutNs));
-            node.warmUp().warmingUp(true);
-        }
+        node.warmUp().warmingUp(!isStopped && !isBootstrapping);
+    }
+
+    /** Whether no member has ever served, as after a bootstrap or a restore. A joining member knows no members yet. */
+    private static boolean isNew(MemberTable table) {
+        return !table.membership().isEmpty()
+                && table.members().stream().map(MemberRecord::clientUrls).allMatch(urls -> urls.isEmpty());
     }
 
     /**
@@ -107,37 +120,58 @@ public final class WarmUp implements AutoCloseable {
             isOver = true;
             node.warmUp().warmingUp(false);
             openPorts.run();
-        } else if (thread == null && (!isJoining || node.status().appliedIndex() > 0)) { // the snapshot comes first
-            thread = new Thread(this::run, "stele-warm-up");
-            thread.start();
+        } else if (thread == null) {
+            NodeStatus status = node.status();
+            boolean isInUse = !isBootstrapping && status.revision() > FIRST_REVISION;
+            if (isBootstrapping || isInUse || status.ready()) { // otherwise the member is still catching up
+                start(isInUse);
+            }
         }
         return isOver;
     }
 
+    private void start(boolean isInUse) {
+        isLong = isInUse;
+        node.warmUp().warmingUp(isLong);
+        if (isLong) {
+            LOG.info(
+                    "warming up for at most {} ms before opening the client ports; replicating and voting meanwhile",
+                    TimeUnit.NANOSECONDS.toMillis(timeoutNs));
+        }
+        thread = new Thread(this::run, "stele-warm-up");
+        thread.start();
+    }
+
     private void run() {
-        ThreadScheduling.lowerPriority(); // other members may be serving clients on the same CPUs
+        if (isLong) {
+            ThreadScheduling.lowerPriority(); // other members may be serving clients on the same CPUs
+        }
+        String outcome = sendLoad();
+        if (!isClosed) {
+            MemoryReturn.now(); // that of the scratch members
+        }
+        if (failure != null) {
+            LOG.warn("the warm-up failed, so the first requests will be slower: {}", failure.toString());
+        } else if (!isStopped) {
+            LOG.info("warmed up in {} ms: {}", TimeUnit.NANOSECONDS.toMillis(elapsedNs()), outcome);
+        }
+        isStopped = true;
+    }
+
+    /** A method of its own, so that nothing refers to the scratch members when it has returned. */
+    private String sendLoad() {
         IS_SCRATCH.set(true);
-        WarmUpLoad load = new WarmUpLoad();
-        try (ScratchCluster cluster = new ScratchCluster(config, directory());
+        SampleLoad load = new SampleLoad();
+        try (ScratchCluster cluster = new ScratchCluster(config, directory(), isLong);
                 load) {
-            if (cluster.start(launcher, load, (agent, cause) -> failure = cause, this::shouldStop)) {
-                load.run(REQUEST_COUNT, this::shouldStop);
+            if (cluster.start(launcher, load, (agent, cause) -> failure = cause, this::shouldStop) && isLong) {
+                load.run(LONG_REQUEST_COUNT, this::shouldStop);
             }
         } catch (IOException | RuntimeException | Error e) {
             failure = failure == null ? e : failure;
         }
         IS_SCRATCH.remove();
-        if (failure != null) {
-            LOG.warn("the warm-up failed, so the first requests will be slower: {}", failure.toString());
-        } else if (!isStopped) {
-            System.gc(); // frees the scratch members now rather than under the first clients
-            LOG.info(
-                    "warmed up in {} ms: {} of {} sample requests succeeded",
-                    TimeUnit.NANOSECONDS.toMillis(elapsedNs()),
-                    load.succeededCount(),
-                    load.sentCount());
-        }
-        isStopped = true;
+        return load.succeededCount() + " of " + load.sentCount() + " sample requests succeeded";
     }
 
     private long elapsedNs() {
@@ -159,6 +193,7 @@ public final class WarmUp implements AutoCloseable {
     /** Waits until the scratch members have stopped and their data is deleted. */
     @Override
     public void close() {
+        isClosed = true;
         cutShort("the member is stopping");
         try {
             if (thread != null) {

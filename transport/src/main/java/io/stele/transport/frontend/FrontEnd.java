@@ -9,7 +9,7 @@ import java.util.List;
  * depend on any.
  */
 public interface FrontEnd extends AutoCloseable {
-    /** Called before the node opens. Starts background loading that does not need the node. */
+    /** Loads code that does not need the node. The server command calls it on a spare thread, while it starts. */
     default void preload() {}
 
     /** The protocols that it serves on such a port. May be called before {@link #start}. */

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.SplittableRandom;
 
-/** The mix of operations, keys and values that a {@link SampleClient} sends. */
+/** The mix that a {@link SampleClient} sends. It begins with one request of each kind, on a watched key. */
 public final class SampleRequests {
     /** The operation of a request. */
     public enum Kind {
@@ -29,13 +29,20 @@ public final class SampleRequests {
     private static final int KEY_COUNT = 8000;
     private static final int[] VALUE_LENGTHS = {16, 64, 64, 256, 256, 256, 256, 700, 700, 2048, 2048, 9000};
 
+    private static final Kind[] KINDS = Kind.values();
+
     private final SplittableRandom random;
+    private int count;
 
     public SampleRequests(long seed) {
         random = new SplittableRandom(seed);
     }
 
+    /** Call it once for each request, after {@link #nextKey}. */
     public Kind nextKind() {
+        if (count < KINDS.length) {
+            return KINDS[count++];
+        }
         int percent = random.nextInt(100);
         if (percent < 60) {
             return Kind.PUT;
@@ -47,7 +54,8 @@ public final class SampleRequests {
     }
 
     public byte[] nextKey() {
-        return ("/warm-up/" + (FIRST_KEY + random.nextInt(KEY_COUNT))).getBytes(US_ASCII);
+        return (count < KINDS.length ? WATCHED : "/warm-up/" + (FIRST_KEY + random.nextInt(KEY_COUNT)))
+                .getBytes(US_ASCII);
     }
 
     public byte[] nextValue() {

@@ -3,12 +3,11 @@ package io.stele.server.node.leadership;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.counters.SnapshotTransfers;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.StateView;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The node's side of the warm-up: a member that is warming up has low election priority, and ends the warm-up when its
- * cluster needs it. A cluster that has never had a write has no clients to keep waiting.
+ * The node's side of the long warm-up: a member that is warming up has low election priority, and ends the warm-up when
+ * its cluster needs it.
  */
 public final class WarmUpPolicy {
     /** A snapshot of this size needs the CPU, and the cluster is a member short until it is installed. */
@@ -17,10 +16,7 @@ public final class WarmUpPolicy {
     /** Running peers have connected within this time. */
     static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long FIRST_REVISION = 1;
-
     private final RaftStatus raft;
-    private final StateView state;
     private final Peers peers;
     private final LeaderHealth health;
     private final SnapshotTransfers snapshots;
@@ -29,15 +25,8 @@ public final class WarmUpPolicy {
     private volatile String need;
     private long dispensableNs;
 
-    public WarmUpPolicy(
-            RaftStatus raft,
-            StateView state,
-            Peers peers,
-            LeaderHealth health,
-            SnapshotTransfers snapshots,
-            long nowNs) {
+    public WarmUpPolicy(RaftStatus raft, Peers peers, LeaderHealth health, SnapshotTransfers snapshots, long nowNs) {
         this.raft = raft;
-        this.state = state;
         this.peers = peers;
         this.health = health;
         this.snapshots = snapshots;
@@ -66,11 +55,10 @@ public final class WarmUpPolicy {
         if (snapshots.receivedBytes() >= SNAPSHOT_BYTES_MAX) {
             return "this member is receiving a large snapshot";
         }
-        boolean isInUse = state.machine().revision() > FIRST_REVISION;
-        if (isInUse && raft.isLeader()) {
+        if (raft.isLeader()) {
             return "this member is the leader";
         }
-        if (!isInUse || raft.leaderId() == 0 || haveOthersQuorum()) {
+        if (raft.leaderId() == 0 || haveOthersQuorum()) {
             dispensableNs = nowNs;
         }
         return nowNs - dispensableNs >= CONNECT_NS ? "the other members have no quorum without this one" : null;

@@ -34,16 +34,13 @@ final class WarmUpPolicyTest {
     }
 
     @Test
-    void shouldContinueWhileLeadingANewClusterUntilTheFirstWrite() {
+    void shouldEndOnlyOnTheLeaderAfterAllMembersHaveStarted() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.members.forEach(member -> member.node.warmUp().warmingUp(true));
             SimCluster.Member leader = cluster.leader();
             cluster.rounds(2000);
-            assertNull(leader.node.warmUp().need());
 
-            assertEquals("ok", cluster.follower().putNow("a", "1"));
-            cluster.rounds(20);
-
+            assertNull(cluster.follower().node.warmUp().need());
             assertEquals("this member is the leader", leader.node.warmUp().need());
         }
     }

@@ -2,6 +2,7 @@ package io.stele.server.warmup;
 
 import io.stele.transport.frontend.FrontEnd;
 import io.stele.transport.frontend.SampleClient;
+import io.stele.transport.frontend.SampleRequests;
 import io.stele.transport.tls.TlsContext;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -13,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
-/** One connection per protocol to each scratch member, which one thread uses in turn. */
-public final class WarmUpLoad implements AutoCloseable {
+/** The one sample load: a connection per protocol to each scratch member, which one thread uses in turn. */
+public final class SampleLoad implements AutoCloseable {
     /** Batches run the code of a request more often in the same time; single requests take paths of their own. */
     private static final int[] BATCHES = {1, 32, 1, 8, 2, 32, 1};
 
@@ -25,7 +26,7 @@ public final class WarmUpLoad implements AutoCloseable {
     private int sentCount;
     private int succeededCount;
 
-    /** Connects a client of each protocol; {@code tls} is null for plaintext. */
+    /** Connects a client of each protocol, and sends each kind of request once; {@code tls} is null for plaintext. */
     public void connect(String host, int port, TlsContext tls) throws IOException {
         List<SampleClient> added = new ArrayList<>(List.of(new NativeSampleClient(clients.size())));
         for (FrontEnd frontEnd : ServiceLoader.load(FrontEnd.class)) {
@@ -38,7 +39,7 @@ public final class WarmUpLoad implements AutoCloseable {
             plain.setSoTimeout(READ_TIMEOUT_MS);
             Socket socket = tls == null ? plain : tls.handshake(plain, host);
             client.open(new BufferedInputStream(socket.getInputStream()), socket.getOutputStream());
-            client.call(1); // the server has accepted the connection
+            call(client, SampleRequests.Kind.values().length);
             clients.add(client);
         }
     }
@@ -46,10 +47,13 @@ public final class WarmUpLoad implements AutoCloseable {
     /** Sends about {@code count} requests, or fewer if it is stopped. */
     public void run(int count, BooleanSupplier isStopped) throws IOException {
         for (int round = 0; sentCount < count && !isStopped.getAsBoolean(); round++) {
-            int batch = BATCHES[round % BATCHES.length];
-            succeededCount += clients.get(round % clients.size()).call(batch);
-            sentCount += batch;
+            call(clients.get(round % clients.size()), BATCHES[round % BATCHES.length]);
         }
+    }
+
+    private void call(SampleClient client, int count) throws IOException {
+        succeededCount += client.call(count);
+        sentCount += count;
     }
 
     public int sentCount() {
