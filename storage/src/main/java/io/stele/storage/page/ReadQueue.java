@@ -15,8 +15,8 @@ import org.agrona.collections.IntHashSet;
  * the bytes. A block is read once for all that wait for it, and neighbours are read together. The copies of an
  * {@link ExtentBatch} share the same threads.
  *
- * <p>The log's reads go first, and some threads are kept free for them. A disk serves the reads that it has been given in
- * its own order, so while the log reads, only a few others are started. Those take turns: see {@link ReadOrder}.
+ * <p>The log's reads go first, and some threads are kept free for them. A disk serves its reads in its own order, so
+ * while the log reads, only a few others are started. Those take turns: see {@link ReadOrder}.
  */
 final class ReadQueue {
     /** The threads that only the log may use, and equally those that it must leave to the others. */
