@@ -135,7 +135,7 @@ public final class NodeAgent implements Agent {
         try {
             int workCount = ended(Phase.RECEIVE, receive(time.advance()));
             workCount += ended(Phase.REPLICATE, replicate(time.nanoTime()));
-            workCount += ended(Phase.APPLY, apply());
+            workCount += ended(Phase.APPLY, apply(workCount > 0));
             workCount += ended(Phase.SUPERVISE, supervise(time.nanoTime()));
             workCount += ended(Phase.RESPOND, respond(time.nanoTime()));
             workCount += ended(Phase.CONTINUE, continueReads(workCount > 0, time.nanoTime()));
@@ -173,8 +173,9 @@ public final class NodeAgent implements Agent {
         return workCount + (log.inlineFsync().isDue() ? fsyncInline() : 0);
     }
 
-    private int apply() {
-        int workCount = applier.doWork() + pipeline.afterApply(time.nanoTime());
+    private int apply(boolean isBusy) {
+        int workCount = applier.doWork();
+        workCount += pipeline.afterApply(isBusy || workCount > 0, time.nanoTime());
         if (pipeline.nextOutputDelayNs() > 0) {
             waker.sleepAtMost(pipeline.nextOutputDelayNs());
         }

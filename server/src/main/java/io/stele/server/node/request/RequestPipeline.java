@@ -120,7 +120,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         keepAlives = new KeepAliveQueue(log, state, config.bootId() ^ Long.MIN_VALUE, leaseKeeper::knows, readServer);
         hasKeepAliveFromBefore = keepAlives::hasOlderThan;
         leases = new LeaseRequests(state, leaseKeeper, keepAlives, responder, counters, this::submit);
-        watches = new WatchRequests(config, raft, state, responder);
+        watches = new WatchRequests(config, raft, state, responder, time.source());
         handlers = new Handlers(
                 new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access, fairShare),
                 diagnostics.reports(responder, watches.hub(), pending::count),
@@ -306,9 +306,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
-    public int afterApply(long nowNs) {
-        int workCount =
-                delayed.doWork(nowNs) + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore) + watches.deliver(nowNs);
+    public int afterApply(boolean isNodeBusy, long nowNs) {
+        int workCount = delayed.doWork(nowNs)
+                + leaseKeeper.doWork(polledNs, hasKeepAliveFromBefore)
+                + watches.deliver(isNodeBusy, nowNs);
         return workCount + (state.isFenced() ? 0 : members.doWork(this, nowNs));
     }
 
@@ -336,7 +337,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     public void flush() {
-        clients.flush();
+        watches.flush(clients);
     }
 
     // Events from the log, the peers and the state store

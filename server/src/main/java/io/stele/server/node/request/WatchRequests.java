@@ -14,6 +14,7 @@ import io.stele.server.watch.WatchOutput;
 import io.stele.server.watch.WatchQuota;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -24,6 +25,7 @@ import io.stele.transport.codec.WatchProgressRequestDecoder;
 import io.stele.transport.view.BytesView;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Connects the watch hub to the node. Events are sent in the cycle that applies them, or batched shortly after.
@@ -36,15 +38,22 @@ final class WatchRequests implements WatchOutput {
     private final Responder responder;
     private final WatchLimits limits;
     private final WatchHub hub;
+    private final NanoClock clock;
+    private final WatchPace pace;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WatchCreateRequestDecoder create = new WatchCreateRequestDecoder();
     private final WatchCancelRequestDecoder cancel = new WatchCancelRequestDecoder();
     private final WatchProgressRequestDecoder progress = new WatchProgressRequestDecoder();
     private final BytesView ids = new BytesView();
+    /** Whether the watchers are served in this duty cycle. */
+    private boolean hasTurn;
+
     private long ledNs;
     private long restingNs;
 
-    WatchRequests(NodeConfig config, RaftStatus raft, StateView state, Responder responder) {
+    WatchRequests(NodeConfig config, RaftStatus raft, StateView state, Responder responder, NanoClock clock) {
+        this.clock = clock;
+        pace = new WatchPace(clock.nanoTime());
         this.config = config;
         this.raft = raft;
         this.state = state;
@@ -136,7 +145,7 @@ final class WatchRequests implements WatchOutput {
     }
 
     /** Delivers the events that were applied. */
-    int deliver(long nowNs) {
+    int deliver(boolean isNodeBusy, long nowNs) {
         restingNs = 0;
         if (!state.serves()) {
             if (hub.watchCount() > 0) {
@@ -151,7 +160,12 @@ final class WatchRequests implements WatchOutput {
             hub.endLeaderless();
         }
 
-        int workCount = hub.deliver(nowNs);
+        long beganNs = clock.nanoTime();
+        hasTurn = pace.beginTurn(isNodeBusy, beganNs);
+        if (!hasTurn) {
+            return 0;
+        }
+        int workCount = timed(hub.deliver(nowNs), beganNs);
         restingNs = hub.restingNs(nowNs);
 
         return workCount;
@@ -164,10 +178,29 @@ final class WatchRequests implements WatchOutput {
 
     /** Serves unsynced watchers. */
     int catchUp(boolean isBusy, long nowNs) {
-        if (hub.sessionsBehind() == 0 || !state.serves()) {
+        if (hub.sessionsBehind() == 0 || !hasTurn || !state.serves()) {
             return 0;
         }
-        return hub.catchUp(limits.catchUpBytes(isBusy), nowNs) > 0 ? 1 : 0;
+        long beganNs = clock.nanoTime();
+        return timed(hub.catchUp(limits.catchUpBytes(isBusy), nowNs) > 0 ? 1 : 0, beganNs);
+    }
+
+    private int timed(int workCount, long beganNs) {
+        if (workCount > 0) {
+            pace.onDelivered(beganNs, clock.nanoTime());
+        }
+        return workCount;
+    }
+
+    /** Flushes the clients' link. If that writes events, it counts as the watchers' time. */
+    void flush(ClientLink clients) {
+        if (pace.awaitsFlush()) {
+            long beganNs = clock.nanoTime();
+            clients.flush();
+            pace.onFlushed(beganNs, clock.nanoTime());
+        } else {
+            clients.flush();
+        }
     }
 
     @Override
