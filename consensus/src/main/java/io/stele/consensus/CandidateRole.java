@@ -10,11 +10,11 @@ import io.stele.consensus.quorum.VoteResult;
  * <p>Unanswered requests are repeated: a voter ignores them while it hears from the leader, which may soon change.
  */
 final class CandidateRole {
-    private final Raft raft;
+    private final RaftState raft;
     private final VoteTally tally = new VoteTally();
     private boolean byTransfer;
 
-    CandidateRole(Raft raft) {
+    CandidateRole(RaftState raft) {
         this.raft = raft;
     }
 

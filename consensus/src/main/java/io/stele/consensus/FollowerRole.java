@@ -12,7 +12,7 @@ import io.stele.consensus.log.RaftLog;
  * batch is taken, so one reply covers all the entries of one fsync.
  */
 final class FollowerRole {
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftConfig config;
     private final RaftLog log;
     private final Jitter jitter;
@@ -25,7 +25,7 @@ final class FollowerRole {
     private boolean wantsAck;
     private boolean leaderHasStopped;
 
-    FollowerRole(Raft raft) {
+    FollowerRole(RaftState raft) {
         this.raft = raft;
         this.config = raft.config();
         this.log = raft.log();

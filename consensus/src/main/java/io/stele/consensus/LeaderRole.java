@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class LeaderRole {
     private static final int ROUNDS_IN_FLIGHT_MAX = 4;
 
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftConfig config;
     private final RaftLog log;
     private final ProgressTable progress;
@@ -33,7 +33,7 @@ final class LeaderRole {
     private int heartbeatElapsed;
     private int checkElapsed;
 
-    LeaderRole(Raft raft) {
+    LeaderRole(RaftState raft) {
         this.raft = raft;
         this.config = raft.config();
         this.log = raft.log();

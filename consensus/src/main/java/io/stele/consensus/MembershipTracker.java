@@ -25,13 +25,13 @@ import io.stele.membership.MembershipEdit;
  * commit.
  */
 final class MembershipTracker {
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftLog log;
     private Membership active;
     private long activeSince;
     private boolean changed;
 
-    MembershipTracker(Raft raft, Membership initial) {
+    MembershipTracker(RaftState raft, Membership initial) {
         this.raft = raft;
         this.log = raft.log();
         this.active = initial;

@@ -4,7 +4,7 @@ import io.stele.consensus.log.RaftLog;
 
 /** Collects what the core has for the node, and hands it out as one {@link Ready} at a time. */
 final class Outbox {
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftConfig config;
     private final RaftLog log;
     private final MembershipTracker membership;
@@ -17,7 +17,7 @@ final class Outbox {
     private long reportedTerm;
     private long reportedLeaderId;
 
-    Outbox(Raft raft, MembershipTracker membership) {
+    Outbox(RaftState raft, MembershipTracker membership) {
         this.raft = raft;
         this.config = raft.config();
         this.log = raft.log();

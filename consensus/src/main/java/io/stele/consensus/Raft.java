@@ -35,6 +35,8 @@ import org.agrona.ExpandableArrayBuffer;
  * proposal's outcome is known when its index is applied (it is lost when the entry there has another term).
  */
 public final class Raft implements Leadership, Proposer {
+    private final RaftState state;
+    private final Inbox inbox;
     private final RaftConfig config;
     private final RaftLog log;
     private final RaftTrace trace;
@@ -42,22 +44,8 @@ public final class Raft implements Leadership, Proposer {
     private final ExpandableArrayBuffer changeBuffer = new ExpandableArrayBuffer();
     private final MembershipTracker membership;
     private final FollowerRole follower;
-    private final CandidateRole candidate;
+
     private final LeaderRole leader;
-    private final TermRules termRules;
-    private final VoteFloor voteFloor;
-
-    private Role role = Role.FOLLOWER;
-    private ElectionPriority electionPriority = ElectionPriority.NORMAL;
-    private long term;
-    private long vote;
-    private long leaderId;
-
-    /** The last term whose election a leadership transfer began. */
-    private long transferTerm = -1;
-
-    /** The leader that told this member to campaign in {@link #transferTerm}, or 0. */
-    private long predecessorId;
 
     private boolean readyTaken;
 
@@ -80,26 +68,17 @@ public final class Raft implements Leadership, Proposer {
             HardState hardState,
             Membership membership,
             RaftTrace trace) {
-        this.config = config.validate();
-        this.log = new RaftLog(log, staging, hardState.applied(), config.unstableBytesMax());
+        state = new RaftState(config, log, staging, hardState, membership, trace);
+        inbox = new Inbox(state);
+        this.config = state.config();
+        this.log = state.log();
         this.trace = trace;
-        this.term = hardState.term();
-        this.vote = hardState.vote();
-
-        this.membership = new MembershipTracker(this, membership);
-        this.outbox = new Outbox(this, this.membership);
-        if (this.log.lastTerm() > term) {
-            throw new IllegalArgumentException(
-                    "the log ends in term " + this.log.lastTerm() + ", the hard state knows only " + term);
-        }
-        this.voteFloor = new VoteFloor(this);
-        this.follower = new FollowerRole(this);
-        this.candidate = new CandidateRole(this);
-        this.leader = new LeaderRole(this);
-        this.termRules = new TermRules(this, follower);
-        this.membership.activate();
+        this.membership = state.membershipTracker();
+        outbox = state.outbox();
+        follower = state.follower();
+        leader = state.leader();
         if (membership().isSoleVoter(config.memberId())) {
-            campaign(false);
+            state.campaign(false);
         }
     }
 
@@ -107,7 +86,7 @@ public final class Raft implements Leadership, Proposer {
 
     public void tick() {
         assert !readyTaken;
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.tick();
         } else {
             follower.tick();
@@ -120,58 +99,7 @@ public final class Raft implements Leadership, Proposer {
         message.check(config.memberId());
         trace.onStep(config.memberId(), message);
 
-        if (!termRules.admit(message)) {
-            return;
-        }
-        switch (message.type()) {
-            case PRE_VOTE, VOTE -> {
-                if (message.type() == MessageType.VOTE && message.flag()) {
-                    transferTerm = term;
-                }
-                termRules.replyToVote(message);
-            }
-            case PRE_VOTE_REPLY, VOTE_REPLY -> stepAsCandidate(message);
-            case APPEND, HEARTBEAT -> stepAsFollower(message);
-            case APPEND_REPLY, HEARTBEAT_REPLY, READ, TRANSFER -> {
-                if (role == Role.LEADER) {
-                    leader.step(message);
-                }
-            }
-            case READ_REPLY -> {
-                if (role == Role.FOLLOWER) {
-                    follower.onReadReply(message);
-                }
-            }
-            case SNAPSHOT -> {} // rejected above; snapshots arrive through installSnapshot
-            case CAMPAIGN_NOW -> {
-                if (role == Role.FOLLOWER && mayCampaign()) {
-                    campaign(true);
-                    transferTerm = term;
-                    predecessorId = message.from();
-                }
-            }
-        }
-    }
-
-    private void stepAsCandidate(Message message) {
-        if (role == Role.PRE_CANDIDATE || role == Role.CANDIDATE) {
-            candidate.onReply(message);
-        }
-    }
-
-    private void stepAsFollower(Message message) {
-        if (role == Role.LEADER || (role == Role.FOLLOWER && leaderId != 0 && leaderId != message.from())) {
-            throw new IllegalStateException("two leaders in one term: " + leaderId + " and " + message.from());
-        }
-        if (role != Role.FOLLOWER) {
-            becomeFollower(term, message.from());
-        }
-        leaderId = message.from();
-        if (message.type() == MessageType.APPEND) {
-            follower.onAppend(message);
-        } else {
-            follower.onHeartbeat(message);
-        }
+        inbox.step(message);
     }
 
     // In: requests
@@ -185,11 +113,11 @@ public final class Raft implements Leadership, Proposer {
         if (length > config.entryBytesMax()) {
             return ProposeResult.TOO_LARGE;
         }
-        return role == Role.LEADER ? leader.propose(type, payload, offset, length) : notLeader();
+        return isLeader() ? leader.propose(type, payload, offset, length) : notLeader();
     }
 
     private long notLeader() {
-        return leaderId == 0 ? ProposeResult.NO_LEADER : ProposeResult.NOT_LEADER;
+        return state.leaderId() == 0 ? ProposeResult.NO_LEADER : ProposeResult.NOT_LEADER;
     }
 
     @Override
@@ -199,7 +127,7 @@ public final class Raft implements Leadership, Proposer {
         if (length > config.entryBytesMax() || change.stepCount() > Limits.CHANGE_STEPS_MAX) {
             return ProposeResult.TOO_LARGE;
         }
-        if (role != Role.LEADER) {
+        if (!isLeader()) {
             return notLeader();
         }
         long refusal = leader.hasCommittedInTerm() ? membership.refusal(change) : ProposeResult.MEMBERSHIP_PENDING;
@@ -213,9 +141,9 @@ public final class Raft implements Leadership, Proposer {
     @Override
     public void requestRead(long requestId) {
         assert !readyTaken;
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.requestRead(requestId, config.memberId());
-        } else if (leaderId == 0 || !follower.requestRead(requestId)) {
+        } else if (state.leaderId() == 0 || !follower.requestRead(requestId)) {
             outbox.dropRead(requestId);
         }
     }
@@ -223,18 +151,18 @@ public final class Raft implements Leadership, Proposer {
     @Override
     public void transferLeadership(long target) {
         assert !readyTaken;
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.transferTo(target);
-        } else if (leaderId != 0) {
-            send(MessageType.TRANSFER, leaderId).hint(target);
+        } else if (state.leaderId() != 0) {
+            state.send(MessageType.TRANSFER, state.leaderId()).hint(target);
         }
     }
 
     /** Campaigns now, without waiting for the election timeout. */
     public void campaign() {
         assert !readyTaken;
-        if (role != Role.LEADER && mayCampaign()) {
-            campaign(false);
+        if (!isLeader() && state.mayCampaign()) {
+            state.campaign(false);
         }
     }
 
@@ -244,31 +172,30 @@ public final class Raft implements Leadership, Proposer {
      * no leader is elected without those entries. Must be the first call after construction.
      */
     public void raiseVoteFloor(long logIndex, long logTerm) {
-        voteFloor.raise(logIndex, logTerm);
+        state.voteFloor().raise(logIndex, logTerm);
     }
 
     /** Abstains in all terms up to this one, because the member may have voted in them and lost the record. */
     public void abstainThrough(long lastTerm) {
         assert !readyTaken;
-        becomeFollower(Math.max(term, lastTerm), 0);
-        vote = config.memberId();
+        state.abstainThrough(lastTerm);
     }
 
     /** Whether a vote floor is in force. */
     public boolean hasVoteFloor() {
-        return voteFloor.isInForce();
+        return state.hasVoteFloor();
     }
 
     @Override
     public void electionPriority(ElectionPriority value) {
-        electionPriority = value;
+        state.electionPriority(value);
     }
 
     @Override
     public void stepDown() {
         assert !readyTaken;
-        if (role == Role.LEADER) {
-            becomeFollower(term, 0);
+        if (isLeader()) {
+            state.becomeFollower(state.term(), 0);
         }
     }
 
@@ -284,7 +211,7 @@ public final class Raft implements Leadership, Proposer {
         if (!log.onDurable(logIndex, epoch)) {
             return;
         }
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.onOwnDurable();
         } else {
             follower.onOwnDurable();
@@ -303,17 +230,17 @@ public final class Raft implements Leadership, Proposer {
      */
     public boolean installSnapshot(long logIndex, long logTerm, Membership membershipThen) {
         assert !readyTaken;
-        if (role == Role.LEADER || logIndex <= log.committed()) {
+        if (isLeader() || logIndex <= log.committed()) {
             return false;
         }
         if (log.matches(logIndex, logTerm)) {
-            commitTo(logIndex);
+            state.commitTo(logIndex);
             return false;
         }
-        if (logTerm > term) {
-            becomeFollower(logTerm, 0);
-        } else if (role != Role.FOLLOWER) {
-            becomeFollower(term, 0);
+        if (logTerm > state.term()) {
+            state.becomeFollower(logTerm, 0);
+        } else if (state.role() != Role.FOLLOWER) {
+            state.becomeFollower(state.term(), 0);
         }
         log.restore(logIndex, logTerm);
         membership.restore(membershipThen);
@@ -331,16 +258,13 @@ public final class Raft implements Leadership, Proposer {
      */
     public boolean replaceState(long logIndex, long logTerm, Membership membershipThen) {
         assert !readyTaken;
-        if (role == Role.LEADER
-                || logIndex < log.applied()
-                || logIndex > log.durable()
-                || !log.matches(logIndex, logTerm)) {
+        if (isLeader() || logIndex < log.applied() || logIndex > log.durable() || !log.matches(logIndex, logTerm)) {
             return false;
         }
         if (membership().isEmpty()) {
             membership.begin(logIndex, membershipThen);
         }
-        commitTo(logIndex);
+        state.commitTo(logIndex);
         log.skipTo(logIndex);
         return true;
     }
@@ -351,30 +275,30 @@ public final class Raft implements Leadership, Proposer {
      */
     public void onPeerStopped(long peerId) {
         assert !readyTaken;
-        if (role == Role.FOLLOWER && leaderId == peerId) {
+        if (state.role() == Role.FOLLOWER && state.leaderId() == peerId) {
             follower.onLeaderStopped();
-        } else if (role == Role.LEADER) {
+        } else if (isLeader()) {
             leader.onPeerStopped(peerId);
         }
     }
 
     /** Reports that messages to a peer are being lost. */
     public void onUnreachable(long peerId) {
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.replicator().onUnreachable(peerId);
         }
     }
 
     /** Reports that a peer has restarted. */
     public void onPeerRestarted(long peerId) {
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.replicator().onPeerRestarted(peerId);
         }
     }
 
     /** The transfer that a SNAPSHOT message asked for has ended. */
     public void onSnapshotDone(long peerId, boolean installed) {
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.replicator().onSnapshotDone(peerId, installed);
         }
     }
@@ -382,13 +306,13 @@ public final class Raft implements Leadership, Proposer {
     // Out
 
     public boolean hasReady() {
-        return outbox.hasWork() || (role == Role.LEADER ? leader.wantsFlush() : follower.wantsFlush());
+        return outbox.hasWork() || (isLeader() ? leader.wantsFlush() : follower.wantsFlush());
     }
 
     /** The next batch of work. Only {@link #onApplied} may be called until {@link #advance()}. */
     public Ready ready() {
         assert !readyTaken;
-        if (role == Role.LEADER) {
+        if (isLeader()) {
             leader.flush();
         } else {
             follower.flush();
@@ -401,8 +325,8 @@ public final class Raft implements Leadership, Proposer {
     public void advance() {
         assert readyTaken;
         readyTaken = false;
-        if (outbox.advance() && role == Role.CANDIDATE) {
-            candidate.onOwnVoteDurable();
+        if (outbox.advance() && state.role() == Role.CANDIDATE) {
+            state.candidate().onOwnVoteDurable();
         }
     }
 
@@ -415,26 +339,26 @@ public final class Raft implements Leadership, Proposer {
 
     @Override
     public Role role() {
-        return role;
+        return state.role();
     }
 
     @Override
     public long term() {
-        return term;
+        return state.term();
     }
 
     public long vote() {
-        return vote;
+        return state.vote();
     }
 
     @Override
     public long leaderId() {
-        return leaderId;
+        return state.leaderId();
     }
 
     @Override
     public long uncommittedBytes() {
-        return role == Role.LEADER ? leader.uncommittedBytes() : 0;
+        return isLeader() ? leader.uncommittedBytes() : 0;
     }
 
     @Override
@@ -463,7 +387,7 @@ public final class Raft implements Leadership, Proposer {
 
     @Override
     public int leaderSilentTicks() {
-        return role == Role.FOLLOWER && leaderId != 0 ? follower.silentTicks() : 0;
+        return state.role() == Role.FOLLOWER && state.leaderId() != 0 ? follower.silentTicks() : 0;
     }
 
     /** The epoch of what the last batch has appended; see {@link #onDurable}. */
@@ -478,42 +402,42 @@ public final class Raft implements Leadership, Proposer {
 
     @Override
     public boolean isLed() {
-        return role == Role.LEADER
+        return isLeader()
                 ? leader.hasCommittedInTerm()
-                : leaderId != 0 && leaderSilentTicks() < 2 * config.electionTicks();
+                : state.leaderId() != 0 && leaderSilentTicks() < 2 * config.electionTicks();
     }
 
     @Override
     public boolean hasCommittedInTerm() {
-        return role == Role.LEADER && leader.hasCommittedInTerm();
+        return isLeader() && leader.hasCommittedInTerm();
     }
 
     @Override
     public long transferTarget() {
-        return role == Role.LEADER ? leader.transfer().target() : 0;
+        return isLeader() ? leader.transfer().target() : 0;
     }
 
     @Override
     public boolean isTransferring() {
-        return role == Role.LEADER
+        return isLeader()
                 ? leader.transfer().isUnderWay()
-                : term == transferTerm && leaderId == 0 && follower.silentTicks() < config.electionTicks();
+                : state.isInTransferElection() && follower.silentTicks() < config.electionTicks();
     }
 
     @Override
     public long successor(LongPredicate isReachable) {
-        return role == Role.LEADER ? leader.successor(isReachable) : 0;
+        return isLeader() ? leader.successor(isReachable) : 0;
     }
 
     @Override
     public long matchIndex(long peerId) {
-        Progress member = role == Role.LEADER ? leader.progress().get(peerId) : null;
+        Progress member = isLeader() ? leader.progress().get(peerId) : null;
         return member == null ? -1 : member.match();
     }
 
     @Override
     public boolean hasNormalPriority(long peerId) {
-        Progress member = role == Role.LEADER ? leader.progress().get(peerId) : null;
+        Progress member = isLeader() ? leader.progress().get(peerId) : null;
         return member != null && member.hasNormalPriority();
     }
 
@@ -522,128 +446,8 @@ public final class Raft implements Leadership, Proposer {
         return membership.isChangePending();
     }
 
-    // For the roles
-
-    ElectionPriority electionPriority() {
-        return electionPriority;
-    }
-
-    Outbox outbox() {
-        return outbox;
-    }
-
-    VoteFloor voteFloor() {
-        return voteFloor;
-    }
-
-    RaftConfig config() {
-        return config;
-    }
-
-    RaftLog log() {
-        return log;
-    }
-
-    RaftTrace trace() {
-        return trace;
-    }
-
-    LeaderRole leader() {
-        return leader;
-    }
-
-    boolean mayCampaign() {
-        return electionPriority != ElectionPriority.INELIGIBLE
-                && !hasVoteFloor()
-                && membership().isVoter(config.memberId())
-                && log.pendingSnapshotIndex() == 0;
-    }
-
-    void campaign(boolean byTransfer) {
-        if (config.preVote() && !byTransfer) {
-            become(Role.PRE_CANDIDATE, 0);
-            candidate.begin(false);
-        } else {
-            becomeCandidate(byTransfer);
-        }
-    }
-
-    void resendVoteRequests() {
-        candidate.requestVotes();
-    }
-
-    void becomeCandidate(boolean byTransfer) {
-        term++;
-        vote = config.memberId();
-        become(Role.CANDIDATE, 0);
-        candidate.begin(byTransfer);
-    }
-
-    void becomeLeader() {
-        assert outbox.isHardStateDurable() && vote == config.memberId() : "leads before its vote is durable";
-        become(Role.LEADER, config.memberId());
-        leader.begin();
-        if (term == transferTerm && predecessorId != 0 && !membership().contains(predecessorId)) {
-            // A removed leader gets no appends. This tells it where to forward the writes that it still holds.
-            send(MessageType.HEARTBEAT, predecessorId);
-        }
-        predecessorId = 0;
-    }
-
-    void becomeFollower(long newTerm, long newLeaderId) {
-        assert newTerm >= term;
-        if (newTerm > term) {
-            term = newTerm;
-            vote = 0;
-        }
-        become(Role.FOLLOWER, newLeaderId);
-    }
-
-    private void become(Role newRole, long newLeaderId) {
-        if (role == Role.LEADER) {
-            leader.end();
-        }
-        role = newRole;
-        leaderId = newLeaderId;
-        follower.begin();
-        trace.onRole(config.memberId(), role, term);
-    }
-
-    void voteFor(long candidateId) {
-        assert vote == 0 || vote == candidateId;
-        vote = candidateId;
-    }
-
-    /** Queues an election message, which also carries the commit index and its term. */
-    Message sendElection(MessageType type, long to, long messageTerm) {
-        return send(type, to, messageTerm).commit(log.committed()).hint(log.term(log.committed()));
-    }
-
-    Message send(MessageType type, long to) {
-        return send(type, to, term);
-    }
-
-    Message send(MessageType type, long to, long messageTerm) {
-        return outbox.nextMessage().reset(type, config.memberId(), to, messageTerm);
-    }
-
-    void commitTo(long logIndex) {
-        if (logIndex > log.committed()) {
-            log.commitTo(logIndex);
-            trace.onCommit(config.memberId(), logIndex, term);
-        }
-        membership.activate();
-    }
-
-    void onMembership() {
-        if (role == Role.LEADER) {
-            leader.onMembership();
-        } else if (role != Role.FOLLOWER && !mayCampaign()) {
-            becomeFollower(term, 0);
-        }
-    }
-
-    boolean isDueToLeaveJoint() {
-        return membership.isDueToLeave();
+    /** For tests. */
+    RaftState state() {
+        return state;
     }
 }

@@ -12,7 +12,7 @@ import io.stele.consensus.progress.ProgressTable;
  * that is deposed within the cycle sends none.
  */
 final class Replicator {
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftLog log;
     private final ProgressTable progress;
     private final long self;
@@ -20,7 +20,7 @@ final class Replicator {
     private final int appendEntriesMax;
     private boolean awake;
 
-    Replicator(Raft raft, ProgressTable progress) {
+    Replicator(RaftState raft, ProgressTable progress) {
         this.raft = raft;
         this.log = raft.log();
         this.progress = progress;

@@ -9,11 +9,11 @@ package io.stele.consensus;
  * higher ID. The others delay their campaigns. This affects only pre-votes, which are not binding.
  */
 final class TermRules {
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftConfig config;
     private final FollowerRole follower;
 
-    TermRules(Raft raft, FollowerRole follower) {
+    TermRules(RaftState raft, FollowerRole follower) {
         this.raft = raft;
         this.config = raft.config();
         this.follower = follower;

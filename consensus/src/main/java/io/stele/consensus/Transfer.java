@@ -12,13 +12,13 @@ import io.stele.membership.Membership;
  * not learn their outcome from its successor.
  */
 final class Transfer {
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftLog log;
     private long target;
     private boolean hasSentCampaignNow;
     private int elapsed;
 
-    Transfer(Raft raft) {
+    Transfer(RaftState raft) {
         this.raft = raft;
         this.log = raft.log();
     }

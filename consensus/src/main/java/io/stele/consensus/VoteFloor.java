@@ -18,7 +18,7 @@ import io.stele.consensus.log.RaftLog;
  * appends.
  */
 final class VoteFloor {
-    private final Raft raft;
+    private final RaftState raft;
     private final RaftLog log;
     private final long token;
     private long index;
@@ -26,7 +26,7 @@ final class VoteFloor {
     private long leaderCommitIndex;
     private long leaderCommitTerm;
 
-    VoteFloor(Raft raft) {
+    VoteFloor(RaftState raft) {
         this.raft = raft;
         this.log = raft.log();
         token = raft.config().seed() >>> 1 | 1;

@@ -113,7 +113,7 @@ final class Checker implements RaftTrace {
     private void checkLeaderCompleteness(long memberId) {
         Raft raft = members.get(memberId).raft();
         for (long at = 1; at <= committed(); at++) {
-            long term = raft.log().term(at);
+            long term = raft.state().log().term(at);
             boolean has = term == committed(at).term() || (term < 0 && at <= raft.commitIndex());
             check(has, "leader " + memberId + " lacks the committed entry " + at);
         }
@@ -125,14 +125,14 @@ final class Checker implements RaftTrace {
         if (member == null) {
             return; // the member is still being constructed
         }
-        var entry = member.raft().log().entry(logIndex);
+        var entry = member.raft().state().log().entry(logIndex);
         byte[] payload = new byte[entry.length()];
         if (payload.length > 0) {
             entry.buffer().getBytes(entry.offset(), payload);
         }
         Stored stored = new Stored(
                 entry.term(), entry.type(), new String(payload, java.nio.charset.StandardCharsets.ISO_8859_1));
-        Link link = new Link(stored, member.raft().log().term(logIndex - 1));
+        Link link = new Link(stored, member.raft().state().log().term(logIndex - 1));
         Link other = links.putIfAbsent(new Place(logIndex, term), link);
         check(other == null || other.equals(link), "logs do not match at " + logIndex + ": " + other + ", " + link);
     }
@@ -147,7 +147,7 @@ final class Checker implements RaftTrace {
             return;
         }
         for (long at = committed() + 1; at <= logIndex; at++) {
-            Stored entry = links.get(new Place(at, raft.log().term(at))).entry();
+            Stored entry = links.get(new Place(at, raft.state().log().term(at))).entry();
             checkDurable(at, entry, raft.membership());
             committed.add(entry);
         }

@@ -244,9 +244,10 @@ final class Cluster {
                     .append(", ")
                     .append(raft.membership());
             for (int i = 0;
-                    raft.role() == Role.LEADER && i < raft.leader().progress().count();
+                    raft.role() == Role.LEADER
+                            && i < raft.state().leader().progress().count();
                     i++) {
-                text.append("\n    ").append(raft.leader().progress().at(i));
+                text.append("\n    ").append(raft.state().leader().progress().at(i));
             }
         }
         return text.toString();
