@@ -40,23 +40,33 @@ final class WatchConnection implements ServerHandler {
     private static final long PING_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
     private static final long SILENCE_NS_MAX = 4 * PING_INTERVAL_NS;
 
-    private enum Kind {
-        CREATE,
-        CANCEL,
-        /** A progress request by the application. */
-        PROGRESS,
-        /** A progress request that advances the watches' resume revisions. */
-        BOOKMARK
+    /** A request that is queued or awaits its reply. */
+    private sealed interface Request {
+        default void onLost(String text) {}
     }
 
-    /** A request that is queued or awaits its reply. The watch's ID may have changed by the time of the reply. */
-    private record Request(Kind kind, Watch watch, CompletableFuture<WatchProgress> progress, long watchId) {
-        void onLost(String text) {
-            if (kind == Kind.PROGRESS) {
-                progress.completeExceptionally(WatchClient.lost(text));
-            }
+    /** The watch may have ended, or have a new ID, by the time of the reply. */
+    private record Create(Watch watch, long watchId) implements Request {
+        boolean isAwaited() {
+            return watch.state == Watch.State.CREATING && watch.watchId == watchId;
         }
     }
+
+    private record Cancel(long watchId) implements Request {}
+
+    /** A progress request by the application. */
+    private record Progress(CompletableFuture<WatchProgress> result) implements Request {
+        @Override
+        public void onLost(String text) {
+            result.completeExceptionally(WatchClient.lost(text));
+        }
+    }
+
+    /** The periodic progress request, which advances the watches' resume revisions. */
+    private record Bookmark() implements Request {}
+
+    /** A bookmark that also tells one watch's listener. */
+    private record WatchBookmark(Watch watch) implements Request {}
 
     private final WatchClient client;
     private final Endpoint endpoint;
@@ -110,23 +120,23 @@ final class WatchConnection implements ServerHandler {
 
     void create(Watch watch) {
         watch.state = Watch.State.CREATING;
-        queued.add(new Request(Kind.CREATE, watch, null, watch.watchId));
+        queued.add(new Create(watch, watch.watchId));
         send();
     }
 
     void cancel(long watchId) {
-        queued.add(new Request(Kind.CANCEL, null, null, watchId));
+        queued.add(new Cancel(watchId));
         send();
     }
 
     void progress(CompletableFuture<WatchProgress> result) {
-        queued.add(new Request(Kind.PROGRESS, null, result, 0));
+        queued.add(new Progress(result));
         send();
     }
 
     /** Like the periodic request, but tells this watch's listener. */
     void progress(Watch watch) {
-        queued.add(new Request(Kind.BOOKMARK, watch, null, 0));
+        queued.add(new WatchBookmark(watch));
         send();
     }
 
@@ -134,10 +144,11 @@ final class WatchConnection implements ServerHandler {
         while (isOpen() && inFlight.size() < IN_FLIGHT_MAX && !queued.isEmpty()) {
             Request next = queued.peek();
             byte[] request = encode(next);
-            String refusal = request != null && next.kind == Kind.CREATE ? refusal(next.watch, request.length) : null;
+            String refusal =
+                    request != null && next instanceof Create create ? refusal(create.watch, request.length) : null;
             if (refusal != null) {
                 // Later, because the caller may be iterating over the watches.
-                connection.schedule(() -> refuse(next, refusal), 0);
+                connection.schedule(() -> refuse((Create) next, refusal), 0);
             } else if (request != null) {
                 long correlationId = ++lastCorrelationId;
                 int result = credentials.present();
@@ -151,8 +162,8 @@ final class WatchConnection implements ServerHandler {
                     return;
                 }
                 inFlight.put(correlationId, next);
-                if (next.kind == Kind.CREATE) {
-                    next.watch.authToken = credentials.presented();
+                if (next instanceof Create create) {
+                    create.watch.authToken = credentials.presented();
                 }
             }
             queued.poll();
@@ -167,24 +178,18 @@ final class WatchConnection implements ServerHandler {
         return length > server.frameLengthMax() ? ApiError.REQUEST_TOO_LARGE.text() : null;
     }
 
-    private void refuse(Request create, String text) {
-        if (isCreating(create.watch, create.watchId)) {
+    private void refuse(Create create, String text) {
+        if (create.isAwaited()) {
             client.end(create.watch, new WatchEnd(WatchEnd.Cause.REFUSED, text, 0));
         }
     }
 
     /** Returns null if the request is obsolete. */
     private byte[] encode(Request next) {
-        return switch (next.kind) {
-            case CREATE -> isCreating(next.watch, next.watchId) ? writer.createWatch(next.watch) : null;
-            case CANCEL -> writer.cancelWatch(next.watchId);
-            case PROGRESS, BOOKMARK -> writer.progressOf(List.of());
-        };
-    }
-
-    /** Whether the watch still awaits the reply to its create request with this ID. */
-    private static boolean isCreating(Watch watch, long watchId) {
-        return watch.state == Watch.State.CREATING && watch.watchId == watchId;
+        if (next instanceof Create create) {
+            return create.isAwaited() ? writer.createWatch(create.watch) : null;
+        }
+        return next instanceof Cancel cancel ? writer.cancelWatch(cancel.watchId) : writer.progressOf(List.of());
     }
 
     void close() {
@@ -250,7 +255,7 @@ final class WatchConnection implements ServerHandler {
     private Request takeInFlight(DirectBuffer buffer, int offset) {
         Request request = inFlight.remove(ReplySplitter.correlationId(buffer, offset));
         if (request != null) {
-            isBookmarkPending &= request.kind != Kind.BOOKMARK || request.watch != null;
+            isBookmarkPending &= !(request instanceof Bookmark);
             send();
         }
         return request;
@@ -274,11 +279,11 @@ final class WatchConnection implements ServerHandler {
         Request request = takeInFlight(buffer, offset);
         client.onServed();
         client.history().onRevision(server.clusterId(), revision);
-        if (request != null && request.watch != null && isCreating(request.watch, request.watchId)) {
-            if (request.watch.nextRevision() == 0 && client.history().isCurrent(server.clusterId())) {
-                request.watch.restoreCount = client.history().restoreCount();
+        if (request instanceof Create create && create.isAwaited()) {
+            if (create.watch.nextRevision() == 0 && client.history().isCurrent(server.clusterId())) {
+                create.watch.restoreCount = client.history().restoreCount();
             }
-            client.guarded(request.watch, () -> request.watch.onCreated(revision));
+            client.guarded(create.watch, () -> create.watch.onCreated(revision));
         }
     }
 
@@ -289,13 +294,11 @@ final class WatchConnection implements ServerHandler {
         String reason = canceled.reason();
         boolean isPushed = canceled.correlationId() == 0;
         Request request = isPushed ? null : takeInFlight(buffer, offset);
-        if (request != null && request.kind == Kind.CANCEL) {
-            return;
-        }
-        Watch watch = isPushed ? client.find(watchId) : request == null ? null : request.watch;
-        boolean isCurrent =
-                watch != null && (isPushed ? watch.state == Watch.State.ACTIVE : isCreating(watch, request.watchId));
-        if (!isCurrent) {
+
+        Watch watch = isPushed
+                ? client.find(watchId)
+                : request instanceof Create create && create.isAwaited() ? create.watch : null;
+        if (watch == null || (isPushed && watch.state != Watch.State.ACTIVE)) {
             return;
         }
         if (compactRevision > 0) {
@@ -322,15 +325,15 @@ final class WatchConnection implements ServerHandler {
             return;
         }
         Request request = takeInFlight(buffer, offset);
-        if (request == null || request.kind != Kind.PROGRESS) {
-            client.onBookmark(upTo.revision());
-            if (request != null && request.watch != null) {
-                client.guarded(request.watch, () -> request.watch.onProgress(upTo));
-            }
+        if (request instanceof Progress asked) {
+            client.onProgress(upTo);
+            asked.result.complete(reached);
             return;
         }
-        client.onProgress(upTo);
-        request.progress.complete(reached);
+        client.onBookmark(upTo.revision());
+        if (request instanceof WatchBookmark bookmark) {
+            client.guarded(bookmark.watch, () -> bookmark.watch.onProgress(upTo));
+        }
     }
 
     private void onError(DirectBuffer buffer, int offset) {
@@ -346,8 +349,8 @@ final class WatchConnection implements ServerHandler {
         }
         if (needsOtherMember) {
             client.leave(this, text);
-        } else if (request != null && request.watch != null && isCreating(request.watch, request.watchId)) {
-            client.onRefused(request.watch, text);
+        } else if (request instanceof Create create && create.isAwaited()) {
+            client.onRefused(create.watch, text);
         }
     }
 
@@ -368,7 +371,7 @@ final class WatchConnection implements ServerHandler {
         }
         if (!isBookmarkPending && client.hasWatches()) {
             isBookmarkPending = true;
-            queued.add(new Request(Kind.BOOKMARK, null, null, 0));
+            queued.add(new Bookmark());
             send();
         }
         connection.schedule(this::checkSilence, PING_INTERVAL_NS);
