@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Finds the revisions that deleted keys under a prefix, by replaying the part of a history between two times. */
-public final class Deletions implements ChangeListener {
+public final class Deletions {
     /** {@code firstKey}: the first key under the prefix that the revision deleted. */
     @SuppressWarnings("ArrayRecordComponent") // only printed
     public record Deletion(long revision, long timeMs, long keyCount, byte[] firstKey) {}
@@ -16,11 +16,9 @@ public final class Deletions implements ChangeListener {
     private final long fromMs;
     private final long toMs;
     private final Consumer<Deletion> found;
-    private Replay replay;
-    private long searchedIndex;
+
+    /** A replay that falls back to an older snapshot repeats revisions; each is reported once. */
     private long seenRevision;
-    private long keyCount;
-    private byte[] firstKey;
 
     public Deletions(byte[] prefix, long fromMs, long toMs, Consumer<Deletion> found) {
         this.prefix = prefix.clone();
@@ -31,20 +29,22 @@ public final class Deletions implements ChangeListener {
 
     /** {@code run} loads a replay into an empty store, which it then discards. */
     public void search(History history, Progress progress, Consumer<Replay> run) throws IOException {
-        searchedIndex = -1;
-        History listed = history;
-        while (listed != null) {
-            Target searched = Fallback.run(listed, this::nextTarget, target -> {
-                keyCount = 0;
-                replay = new Replay(target, progress).listener(this);
-                run.accept(replay);
-                searchedIndex = target.index();
-            });
-            listed = searched == null ? null : searched.history();
+        Target searched = searchAfter(-1, history, progress, run);
+        while (searched != null) {
+            searched = searchAfter(searched.index(), searched.history(), progress, run);
         }
     }
 
-    private Target nextTarget(History history) throws IOException {
+    /** Searches the next span that reaches beyond this log index. Returns where it ended, or null if there is none. */
+    private Target searchAfter(long searchedIndex, History history, Progress progress, Consumer<Replay> run)
+            throws IOException {
+        return Fallback.run(history, listed -> nextTarget(listed, searchedIndex), target -> {
+            Replay replay = new Replay(target, progress);
+            run.accept(replay.listener(new Tally(replay)));
+        });
+    }
+
+    private Target nextTarget(History history, long searchedIndex) throws IOException {
         for (Span span : history.spans()) {
             boolean isOutside = span.first().timeMs() > toMs
                     || span.endTimeMs() < fromMs
@@ -58,22 +58,33 @@ public final class Deletions implements ChangeListener {
         return null;
     }
 
-    @Override
-    public boolean onChange(long main, int sub, RevisionView change) {
-        if (change.isTombstone() && hasPrefix(change) && keyCount++ == 0) {
-            firstKey = new byte[change.keyLength()];
-            change.buffer().getBytes(change.keyOffset(), firstKey);
-        }
-        return true;
-    }
+    /** Counts the deletions of each revision of one replay. */
+    private final class Tally implements ChangeListener {
+        private final Replay replay;
+        private long keyCount;
+        private byte[] firstKey;
 
-    @Override
-    public void onRevision(long main) {
-        if (keyCount > 0 && main > seenRevision && replay.timeMs() >= fromMs) {
-            seenRevision = main;
-            found.accept(new Deletion(main, replay.timeMs(), keyCount, firstKey));
+        Tally(Replay replay) {
+            this.replay = replay;
         }
-        keyCount = 0;
+
+        @Override
+        public boolean onChange(long main, int sub, RevisionView change) {
+            if (change.isTombstone() && hasPrefix(change) && keyCount++ == 0) {
+                firstKey = new byte[change.keyLength()];
+                change.buffer().getBytes(change.keyOffset(), firstKey);
+            }
+            return true;
+        }
+
+        @Override
+        public void onRevision(long main) {
+            if (keyCount > 0 && main > seenRevision && replay.timeMs() >= fromMs) {
+                seenRevision = main;
+                found.accept(new Deletion(main, replay.timeMs(), keyCount, firstKey));
+            }
+            keyCount = 0;
+        }
     }
 
     private boolean hasPrefix(RevisionView change) {
