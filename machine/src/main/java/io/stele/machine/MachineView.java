@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
 public interface MachineView {
     Reads reads();
 
-    RequestChecks checks();
+    AdmissionQueries checks();
 
     LeasesView leases();
 

@@ -46,7 +46,7 @@ public final class StateMachine implements MachineView {
     private final StateParts state;
     private final Commands commands;
     private final Reads reads;
-    private final RequestChecks checks;
+    private final AdmissionQueries checks;
     private final LeasesView leases;
     private final Sweep sweep;
     private final Crc32c crc = new Crc32c();
@@ -56,7 +56,7 @@ public final class StateMachine implements MachineView {
         state = new StateParts(store, index, limits);
         commands = new Commands(state);
         reads = new Reads(state);
-        checks = new RequestChecks(state);
+        checks = new AdmissionQueries(state);
         leases = new LeasesView(state);
         sweep = new Sweep(state, reads);
     }
@@ -67,7 +67,7 @@ public final class StateMachine implements MachineView {
     }
 
     @Override
-    public RequestChecks checks() {
+    public AdmissionQueries checks() {
         return checks;
     }
 

@@ -23,10 +23,6 @@ final class IndexCheck {
     private final BiConsumer<String, Slice> problems;
     private final LabelExtractor extractor = new LabelExtractor();
     private final Labels labels = new Labels();
-    private final LabelRecord expected = new LabelRecord();
-    private final LabelRecord previous = new LabelRecord();
-    private final KeyRecord version = new KeyRecord();
-    private final RevisionView content = new RevisionView();
 
     IndexCheck(
             IndexCatalog catalog,
@@ -74,6 +70,9 @@ final class IndexCheck {
 
     private void checkKeys(Index index) {
         long entryCount = 0;
+        KeyRecord version = new KeyRecord();
+        LabelRecord scratch = new LabelRecord();
+        RevisionView content = new RevisionView();
         Slice nextKey = new Slice().wrap(new UnsafeBuffer(index.nextKey), 0, index.nextKey.length);
         Cursor cursor = space.keys.cursor();
         boolean on = cursor.seek(index.prefix, 0, index.prefixLength());
@@ -84,7 +83,7 @@ final class IndexCheck {
                 boolean isAhead = !index.isReady() && TermCursor.compare(key, nextKey) >= 0;
                 expect(isAhead, "key is missing from the index " + index.name(), key);
             } else if (space.hasContent(version.modRevision, version.modSubRevision, content)) {
-                entryCount += checkKey(index, key);
+                entryCount += checkKey(index, key, version, recordOf(index, content, scratch));
             }
         }
         long stored = tree.count(index.id);
@@ -95,8 +94,7 @@ final class IndexCheck {
     }
 
     /** Returns the number of entries that the key should have. */
-    private int checkKey(Index index, Slice key) {
-        encode(index, expected);
+    private int checkKey(Index index, Slice key, KeyRecord version, LabelRecord expected) {
         Slice record = entry(index, IndexDescriptor.RECORDS, key);
         long since = LabelRecord.since(record);
         expect(expected.hasContentOf(record), "indexed labels differ from those of the value", key);
@@ -113,6 +111,10 @@ final class IndexCheck {
 
     /** Each change of labels that a query can look behind must show in the key's record and marker. */
     private void checkHistory() {
+        RevisionView content = new RevisionView();
+        LabelRecord after = new LabelRecord();
+        LabelRecord before = new LabelRecord();
+        RevisionView replaced = new RevisionView();
         Cursor cursor = space.revisions.cursor();
         for (boolean on = cursor.first(); on; on = cursor.next()) {
             long revision =
@@ -126,20 +128,23 @@ final class IndexCheck {
                     && revision > Math.max(index.readyRevision, metadata.compactRevision())
                     && content.previousMain() != 0
                     && !content.isPreviousTombstone()) {
-                checkChange(index, revision);
+                byte[] key = new byte[content.keyLength()];
+                content.buffer().getBytes(content.keyOffset(), key);
+                recordOf(index, content, after);
+                // A missing version is reported by the check of the key's versions.
+                if (space.hasContent(content.previousMain(), content.previousSub(), replaced)) {
+                    checkChange(
+                            index,
+                            revision,
+                            new Slice().wrap(new UnsafeBuffer(key), 0, key.length),
+                            recordOf(index, replaced, before),
+                            after);
+                }
             }
         }
     }
 
-    private void checkChange(Index index, long revision) {
-        byte[] bytes = new byte[content.keyLength()];
-        content.buffer().getBytes(content.keyOffset(), bytes);
-        Slice key = new Slice().wrap(new UnsafeBuffer(bytes), 0, bytes.length);
-        encode(index, expected);
-        if (!space.hasContent(content.previousMain(), content.previousSub(), content)) {
-            return; // reported by the check of the key's versions
-        }
-        encode(index, previous);
+    private void checkChange(Index index, long revision, Slice key, LabelRecord previous, LabelRecord expected) {
         if (expected.length() > 0 && expected.hasContentOf(new Slice().wrap(previous.buffer(), 0, previous.length()))) {
             return;
         }
@@ -156,15 +161,16 @@ final class IndexCheck {
         }
     }
 
-    /** The record that {@link #content} should have. */
-    private void encode(Index index, LabelRecord into) {
+    /** The record that a version should have. */
+    private LabelRecord recordOf(Index index, RevisionView content, LabelRecord into) {
         if (content.isTombstone()) {
             into.load(null);
-            return;
+            return into;
         }
         boolean isParsed = extractor.extract(
                 index.source(), content.buffer(), content.valueOffset(), content.valueLength(), labels);
         into.encode(0, isParsed, labels, content.keyLength() - index.prefixLength());
+        return into;
     }
 
     private Slice entry(Index index, long term, Slice key) {

@@ -36,7 +36,7 @@ import org.agrona.DirectBuffer;
  * <p>Unlike etcd, keys have a length limit (see {@link KeyDescriptor#KEY_LENGTH_MAX}); a longer one makes the request
  * too large.
  */
-final class RequestCheck {
+final class RequestValidator {
     /** Bounds what an unauthenticated caller can make a member queue. */
     private static final int LOGIN_LENGTH_MAX = 4096;
 
@@ -68,7 +68,7 @@ final class RequestCheck {
         }
     }
 
-    RequestCheck(MachineLimits limits, int keyLengthMax, LeaseTable leases) {
+    RequestValidator(MachineLimits limits, int keyLengthMax, LeaseTable leases) {
         this.leases = leases;
         this.limits = limits;
         this.keyLengthMax = keyLengthMax;

@@ -13,27 +13,27 @@ import io.stele.transport.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /** What the node asks about a request before it proposes, reads or applies it. Changes nothing. */
-public final class RequestChecks {
+public final class AdmissionQueries {
     private final AlarmRules alarmRules;
     private final Operations operations;
-    private final RequestCheck requestCheck;
+    private final RequestValidator validator;
     private final RemovalCount removals;
     private final LookupCount lookups;
     private final MessageSequence sequence = new MessageSequence();
 
-    RequestChecks(StateParts state) {
+    AdmissionQueries(StateParts state) {
         alarmRules = state.alarmRules;
         operations = state.operations;
         removals = new RemovalCount(state.space, state.leases);
         lookups = new LookupCount(state.space);
-        requestCheck =
-                new RequestCheck(state.limits, KeyDescriptor.keyLengthMax(state.store.keyLengthMax()), state.leases);
+        validator = new RequestValidator(
+                state.limits, KeyDescriptor.keyLengthMax(state.store.keyLengthMax()), state.leases);
     }
 
     /** Validates a request before it is proposed or read, in etcd's order. Returns the error, or null. */
     public ApiError validate(DirectBuffer request, int offset, int length) {
         RequestType type = RequestType.of(request, offset);
-        return type == null ? ApiError.UNIMPLEMENTED : requestCheck.check(type.validator(), request, offset, length);
+        return type == null ? ApiError.UNIMPLEMENTED : validator.check(type.validator(), request, offset, length);
     }
 
     /** Why a request would be refused for an alarm, were it applied now; null if it would not. */
