@@ -56,6 +56,12 @@ final class WatchCommand extends CheckCommand {
     @Option(names = "--duration", paramLabel = "TIME", description = "Length of the run. Default: 10s")
     private Duration duration = Duration.ofSeconds(10);
 
+    @Option(
+            names = "--warm-up",
+            paramLabel = "TIME",
+            description = "Load before the run, reported apart as the cold start; none with --behind. Default: 5s")
+    private Duration warmUp = Duration.ofSeconds(5);
+
     @Option(names = "--keys", paramLabel = "N", description = "Number of distinct keys. Default: ${DEFAULT-VALUE}")
     private long keys = 1000;
 
@@ -114,6 +120,7 @@ final class WatchCommand extends CheckCommand {
                 keyWatchers,
                 connections,
                 rate,
+                (int) warmUp.toSeconds(),
                 (int) duration.toSeconds(),
                 keys,
                 valueSize,
@@ -149,6 +156,14 @@ final class WatchCommand extends CheckCommand {
                 "watchers",
                 Figures.count(watchers) + " of all keys, " + Figures.count(keyWatchers) + " of one, on " + connections
                         + " connections; " + Figures.count(rate) + " puts/s");
+        if (result.coldPutLatency().getTotalCount() > 0) {
+            findings.figure(
+                    "cold start",
+                    "first " + warmUp.toSeconds() + " s: puts " + Findings.times(result.coldPutLatency()) + "; lag "
+                            + Findings.times(result.coldLag()));
+            findings.latency("puts, cold", result.coldPutLatency());
+            findings.latency("lag, cold", result.coldLag());
+        }
         findings.figure(
                 "puts",
                 Figures.count(result.puts()) + ", failed " + Figures.count(result.failedPuts()) + "; "

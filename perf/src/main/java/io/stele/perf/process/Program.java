@@ -37,9 +37,15 @@ public record Program(List<String> command, Map<String, String> environment) {
         return new Program(List.of(executable), Map.of());
     }
 
-    /** The server on this JVM's class path, in a small JVM and without warm-up. */
+    /**
+     * This build's server. A benchmark that was started from {@code bin/} measures what users run: {@code bin/stele},
+     * with its JVM flags and its warm-up. A test gets the server on its own class path, in a small JVM.
+     */
     public static Program stele() {
-        return java(SERVER_MAIN);
+        String home = System.getProperty("stele.home");
+        return home == null
+                ? java(SERVER_MAIN)
+                : of(Path.of(home, "bin", "stele").toString());
     }
 
     /** A main class on this JVM's class path, in a small JVM with this one's module flags and properties. */

@@ -10,7 +10,7 @@ final class PutTimes {
     /** The state of the run. */
     enum State {
         CALM,
-        /** No disturbance now, but first calls or catching-up watchers may still have an effect. */
+        /** No disturbance now, but catching-up watchers may still have an effect. */
         AFTERMATH,
         /** Some connections are not reading. */
         STALLED,
@@ -51,11 +51,6 @@ final class PutTimes {
             return State.KILLED;
         }
         return isStalled ? State.STALLED : hasStalled ? State.AFTERMATH : State.CALM;
-    }
-
-    /** Marks the end of the warm-up, and keeps its latencies out of the baseline. */
-    synchronized void warm() {
-        latencies.get(State.AFTERMATH).add(begin(State.CALM));
     }
 
     /** Returns a state's latencies so far and resets them. */

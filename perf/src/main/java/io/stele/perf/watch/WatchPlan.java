@@ -7,6 +7,7 @@ package io.stele.perf.watch;
  * @param keyWatchers additional watchers of one key each
  * @param connections shared by the watchers
  * @param rate puts per second
+ * @param warmUpSeconds of load before the run, which is reported apart; watchers that start behind have none
  * @param behind puts before the watchers start, which they must catch up on
  * @param stalledConnections connections that periodically stop reading
  * @param stallSeconds the length of each stall
@@ -17,6 +18,7 @@ public record WatchPlan(
         int keyWatchers,
         int connections,
         long rate,
+        int warmUpSeconds,
         int seconds,
         long keys,
         int valueLength,

@@ -9,8 +9,10 @@ import org.HdrHistogram.Histogram;
  * @param puts acknowledged puts
  * @param failedPuts puts that failed or got no response
  * @param events delivered to all watchers together
+ * @param coldPutLatency during the warm-up, which all other figures leave out
+ * @param coldLag during the warm-up
  * @param putLatency from when a put was due, without the seconds after a leader kill
- * @param calmPutLatency its part between the warm-up and the first stall
+ * @param calmPutLatency its part before the first stall
  * @param stalledPutLatency its part during stalls
  * @param killedPutLatency in the seconds after a leader kill
  * @param catchUpLatency while watchers were catching up, which putLatency leaves out
@@ -24,6 +26,8 @@ public record WatchResult(
         long puts,
         long failedPuts,
         long events,
+        Histogram coldPutLatency,
+        Histogram coldLag,
         Histogram putLatency,
         Histogram calmPutLatency,
         Histogram stalledPutLatency,

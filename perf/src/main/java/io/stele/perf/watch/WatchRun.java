@@ -72,6 +72,12 @@ public final class WatchRun {
         long goal = plan.behind() > 0 ? probe() : 0;
         long beginNs = System.nanoTime();
         open(firstRevision);
+        if (plan.behind() == 0) {
+            load.paced(plan.rate(), TimeUnit.SECONDS.toNanos(plan.warmUpSeconds()));
+        }
+        Histogram coldPuts = times.begin(PutTimes.State.CALM);
+        Histogram coldLag = lag(0);
+        lags.forEach(Observer.Lags::reset);
         CaughtUp caughtUp = new CaughtUp(goal, beginNs);
         caughtUp.start();
         stalls.start();
@@ -92,26 +98,30 @@ public final class WatchRun {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(SETTLE_MAX_NS);
             violations.add(0, late + " watchers were missing their last event after " + seconds + " s");
         }
-        Histogram lag = new Histogram(1_000, 3_600_000_000_000L, 3);
-        for (int i = plan.stalledConnections(); i < lags.size(); i++) {
-            lags.get(i).addTo(lag);
-        }
         long events = observers.stream().mapToLong(Observer::count).sum();
         return new WatchResult(
                 truth.acknowledged,
                 load.failedCount(),
                 events,
+                coldPuts,
+                coldLag,
                 putLatency(),
                 times.of(PutTimes.State.CALM),
                 times.of(PutTimes.State.STALLED),
                 times.of(PutTimes.State.KILLED),
                 caughtUp.meanwhile,
-                lag,
+                lag(plan.stalledConnections()),
                 caughtUp.elapsedNs,
                 settledNs,
                 stalls.growthBytes,
                 kills.count,
                 violations);
+    }
+
+    private Histogram lag(int firstConnection) {
+        Histogram lag = new Histogram(1_000, 3_600_000_000_000L, 3);
+        lags.subList(firstConnection, lags.size()).forEach(each -> each.addTo(lag));
+        return lag;
     }
 
     private Histogram putLatency() {
@@ -172,12 +182,9 @@ public final class WatchRun {
             try {
                 if (plan.stalledConnections() > 0) {
                     long calmMs = TimeUnit.SECONDS.toMillis(plan.stallEverySeconds() - plan.stallSeconds());
-                    TimeUnit.MILLISECONDS.sleep(calmMs / 2);
-                    times.warm();
-                    TimeUnit.MILLISECONDS.sleep(calmMs - calmMs / 2);
                     while (true) {
-                        stall();
                         TimeUnit.MILLISECONDS.sleep(calmMs);
+                        stall();
                     }
                 }
             } catch (InterruptedException e) {

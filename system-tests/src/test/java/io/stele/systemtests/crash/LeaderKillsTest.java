@@ -27,12 +27,14 @@ class LeaderKillsTest {
     void shouldKeepWatchesAndLeasesCorrectThroughLeaderKills() throws Exception {
         try (LeaderKills cluster = new LeaderKills(3, FLAGS)) {
             assertTrue(cluster.memoryBytes() > 0);
-            WatchPlan plan = new WatchPlan(20, 20, 4, 200, 5, 20, 64, 0, 1, 2, 3, 2);
+            WatchPlan plan = new WatchPlan(20, 20, 4, 200, 1, 5, 20, 64, 0, 1, 2, 3, 2);
             WatchResult watched = WatchRun.run(plan, "stele", Access.PLAINTEXT, cluster, cluster::put);
             assertEquals(List.of(), watched.violations());
             assertEquals(0, watched.failedPuts());
             assertTrue(watched.kills() > 0);
-            long counted = watched.putLatency().getTotalCount()
+            assertEquals(200, watched.coldPutLatency().getTotalCount(), "the warm-up is counted apart");
+            long counted = watched.coldPutLatency().getTotalCount()
+                    + watched.putLatency().getTotalCount()
                     + watched.killedPutLatency().getTotalCount();
             assertEquals(watched.puts() - 1, counted, "each put is counted, but for the first probe");
 
