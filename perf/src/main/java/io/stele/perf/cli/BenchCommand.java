@@ -9,6 +9,7 @@ import io.stele.perf.versus.ChurnSuite;
 import io.stele.perf.versus.EverydaySuite;
 import io.stele.perf.versus.LargeSuite;
 import io.stele.perf.versus.LatencySuite;
+import io.stele.perf.versus.OperationsSuite;
 import io.stele.server.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,6 +78,7 @@ public final class BenchCommand implements Callable<Integer> {
             alias.getCommandSpec().usageMessage().hidden(true);
             root.addSubcommand(alias);
         }
+        versus.addSubcommand(new OperationsSuite());
         root.addSubcommand(new DiskCommand());
         root.addSubcommand(new SpaceCommand());
         root.addSubcommand(new CrashCommand());

@@ -2,6 +2,7 @@ package io.stele.perf.versus;
 
 import io.grpc.StatusRuntimeException;
 import io.stele.client.SteleException;
+import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -111,6 +113,39 @@ public final class BenchCluster implements AutoCloseable {
     /** Starts the members, again or for the first time, and returns how long the slowest took to be ready. */
     long launch() throws IOException, InterruptedException {
         return processes.startAll(process -> memories.add(ServerMemory.of(process.pid())));
+    }
+
+    /** Starts one member that is not running, and returns when it is ready. */
+    void start(int member, String... moreFlags) throws IOException, InterruptedException {
+        List<String> command =
+                Stream.concat(Stream.of(side.program()), Stream.of(moreFlags)).toList();
+        processes.launch(member, new Program(command, Map.of())).awaitReadyNs();
+    }
+
+    /** Ends one member with SIGKILL and deletes its data. */
+    void deleteMember(int member) throws IOException {
+        processes.node(member).close();
+        DirectoryTree.delete(dataDirectory(member));
+    }
+
+    int follower() {
+        try (GrpcCalls first = calls()) {
+            StatusResponse status = first.status();
+            return status.getLeader() == status.getHeader().getMemberId() ? 1 : 0;
+        }
+    }
+
+    String peerUrl(int member) {
+        return processes.peerUrl(member);
+    }
+
+    /** The flags with which a snapshot is restored as this member. */
+    List<String> restoreFlags(int member) {
+        return List.of(
+                "--name=" + processes.name(member),
+                "--data-dir=" + dataDirectory(member),
+                "--initial-cluster=" + processes.initialCluster(),
+                "--initial-advertise-peer-urls=" + peerUrl(member));
     }
 
     /** Ends the members with SIGTERM. */

@@ -11,6 +11,7 @@ import io.stele.perf.load.Scenario;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
 import java.time.Duration;
+import java.util.List;
 
 /** Connections to all members of a cluster, and load over them with the members' CPU time. */
 final class ClusterLoad implements AutoCloseable {
@@ -35,10 +36,15 @@ final class ClusterLoad implements AutoCloseable {
 
     /** Uses gRPC, unless {@code isNative} is set and the cluster is Stele. gRPC connects with the first request. */
     ClusterLoad(BenchCluster cluster, boolean isNative, Scoreboard board) {
+        this(cluster, cluster.memberEndpoints(), isNative, board);
+    }
+
+    /** Connects to some of the members only. */
+    ClusterLoad(BenchCluster cluster, List<String> endpoints, boolean isNative, Scoreboard board) {
         this.cluster = cluster;
         this.board = board;
         String protocol = isNative ? cluster.side().name() : "etcd";
-        target = Targets.open(protocol, cluster.memberEndpoints(), Access.PLAINTEXT, CONNECTIONS, 1);
+        target = Targets.open(protocol, endpoints, Access.PLAINTEXT, CONNECTIONS, 1);
         try {
             runner = new LoadRunner(target, CONNECTIONS);
         } catch (RuntimeException e) {
@@ -66,11 +72,17 @@ final class ClusterLoad implements AutoCloseable {
         runner.connect(keys);
     }
 
+    /** For load during which a member is down, and so has no CPU time to read. */
+    PhaseResult runWithoutCpuTime(Phase phase) throws InterruptedException {
+        PhaseResult result = runner.run(phase, PhaseListener.NONE);
+        board.addFailures(side(), result.errors());
+        return result;
+    }
+
     Measured run(Phase phase) throws InterruptedException {
         long beforeNs = cluster.cpuNs();
-        PhaseResult result = runner.run(phase, PhaseListener.NONE);
+        PhaseResult result = runWithoutCpuTime(phase);
         long cpuNs = cluster.cpuNs() - beforeNs;
-        board.addFailures(side(), result.errors());
         if (phase.scenario() == Scenario.RANGE && result.emptyCount() > 0) {
             throw new BenchException(side().name() + " did not find " + result.emptyCount() + " keys that were put");
         }

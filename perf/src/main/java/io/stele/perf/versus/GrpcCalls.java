@@ -2,6 +2,7 @@ package io.stele.perf.versus;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
@@ -9,13 +10,20 @@ import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.MemberAddRequest;
+import io.stele.gateway.etcdserverpb.MemberRemoveRequest;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.SnapshotRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.KeySpace;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** Single blocking gRPC calls to one member. A failure is thrown. */
@@ -64,6 +72,33 @@ final class GrpcCalls implements AutoCloseable {
         return lease;
     }
 
+    StatusResponse status() {
+        return MaintenanceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .status(StatusRequest.getDefaultInstance());
+    }
+
+    void saveSnapshot(Path file) throws IOException {
+        var maintenance = MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (var pieces = maintenance.snapshot(SnapshotRequest.getDefaultInstance()); pieces.hasNext(); ) {
+                pieces.next().getBlob().writeTo(out);
+            }
+        }
+    }
+
+    void addMember(String peerUrl) {
+        members().memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build());
+    }
+
+    void removeMember(long memberId) {
+        members().memberRemove(MemberRemoveRequest.newBuilder().setID(memberId).build());
+    }
+
+    private ClusterGrpc.ClusterBlockingStub members() {
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
     void revoke(long lease) {
         leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
@@ -97,12 +132,6 @@ final class GrpcCalls implements AutoCloseable {
     @Override
     public void close() {
         channel.shutdownNow();
-    }
-
-    private StatusResponse status() {
-        return MaintenanceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .status(StatusRequest.getDefaultInstance());
     }
 
     private KVGrpc.KVBlockingStub kv() {

@@ -66,6 +66,7 @@ class BenchCommandTest {
                 "everyday --only=puts          | --only accepts first-request, first-puts",
                 "everyday --window=0           | must be positive",
                 "large --servers=redis         | --servers accepts stele, etcd, not 'redis'",
+                "versus operations --keys=0    | must be positive",
                 "labels --objects=1500         | must be multiples of 1000",
                 "large --members=0             | --members must be between 1 and 7",
                 "put --limit=5                 | --limit applies only to list",
