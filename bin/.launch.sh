@@ -14,6 +14,7 @@
 # In an unpacked tarball (deploy/) nothing is ever built, and lib/classpath.txt lists the jars. If the tarball has a
 # folder runtime/, that is the JVM, and the AppCDS archives came with it. A tarball may have been unpacked over another
 # release, whose jars, archives and runtime are then still there, and must not be used.
+# The server and stelectl load only those jars that are also in their own list, lib/MODULE-jars.txt.
 #
 # Works through symbolic links, from any directory, on bash 4 and later.
 
@@ -148,12 +149,13 @@ stele_find_classpath() {
         local -a jars
         [[ -s $stele_root/lib/classpath.txt ]] || stele_die "$stele_root/lib/classpath.txt is missing: install again"
         IFS=: read -r -a jars <<<"$(<"$stele_root/lib/classpath.txt")"
+        local own=
+        if [[ -f $stele_root/lib/$module-jars.txt ]]; then own=$(<"$stele_root/lib/$module-jars.txt"); fi
         stele_classpath=
         for jar in "${jars[@]}"; do
             [[ -r $stele_root/$jar ]] || stele_die "cannot read $stele_root/$jar: install again"
             if [[ $jar == lib/stele-server-* ]]; then stele_release=${jar#lib/stele-server-}; fi
-            # stelectl does not log, but Netty would start the server's logging library if it found it.
-            if [[ $module == ctl && ($jar == lib/slf4j-* || $jar == lib/logback-*) ]]; then continue; fi
+            if [[ -n $own && $jar != lib/stele-$module-* && :$own: != *":$jar:"* ]]; then continue; fi
             stele_classpath+=$stele_root/$jar:
         done
         stele_classpath=${stele_classpath%:}

@@ -68,6 +68,16 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/../gateway/target/gateway-jars.txt</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.basedir}/../ctl/target/ctl-jars.txt</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.build.directory}/license-texts/META-INF/licenses/epl_v2/license.txt</source>
       <outputDirectory>licenses</outputDirectory>
       <destName>EPL-2.0.txt</destName>

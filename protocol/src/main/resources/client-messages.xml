@@ -249,6 +249,16 @@
             <validValue name="RENEW" description="Restarts the TTL of the token issued at logIndex">2</validValue>
             <validValue name="EXPIRE" description="Removes tokens last issued or renewed at or before logIndex">3</validValue>
         </enum>
+        <enum name="MemberOperation" encodingType="uint8" description="What a MemberChangeRequest does">
+            <validValue name="ADD" description="Adds a voter">1</validValue>
+            <validValue name="ADD_LEARNER" description="Adds a learner">2</validValue>
+            <validValue name="PROMOTE" description="Makes a learner a voter">3</validValue>
+            <validValue name="REMOVE" description="Removes the member">4</validValue>
+            <validValue name="UPDATE" description="Sets the member's peer URLs">5</validValue>
+            <validValue name="PUBLISH" description="Sets the member's name and client URLs">6</validValue>
+            <validValue name="ADD_AUTO_PROMOTED" description="From feature level 3: adds a learner that the leader promotes once it has caught up">7</validValue>
+            <validValue name="REPLACE" description="From feature level 3: replaces the member with a learner, whose ID the reply has">8</validValue>
+        </enum>
         <enum name="AlarmAction" encodingType="uint8" description="What an AlarmRequest does; etcd's numbers">
             <validValue name="LIST" description="Lists the alarms">0</validValue>
             <validValue name="ACTIVATE" description="Raises an alarm">1</validValue>
@@ -500,7 +510,7 @@
     <sbe:message name="MemberChangeRequest" id="31" semanticType="REQUEST" description="Changes the membership">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="memberId" id="2" type="int64" description="Member; 0 when it is to be added"/>
-        <field name="operation" id="3" type="uint8" description="1 add, 2 add as learner, 3 promote, 4 remove, 5 update its peer URLs, 6 publish its name and client URLs; from feature level 3: 7 add as a learner that the leader promotes once it has caught up, 8 replace it with a learner, whose ID the reply has"/>
+        <field name="operation" id="3" type="uint8" description="A MemberOperation"/>
         <data name="name" id="4" type="varText" description="PUBLISH: name"/>
         <data name="peerUrls" id="5" type="varText" description="Additions, UPDATE, REPLACE: comma-separated"/>
         <data name="clientUrls" id="6" type="varText" description="PUBLISH, REPLACE: comma-separated"/>

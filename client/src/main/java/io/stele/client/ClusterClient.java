@@ -1,17 +1,11 @@
 package io.stele.client;
 
+import io.stele.transport.codec.MemberOperation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists and changes the members of the cluster. */
 public final class ClusterClient {
-    private static final int ADD = 1;
-    private static final int ADD_LEARNER = 2;
-    private static final int PROMOTE = 3;
-    private static final int REMOVE = 4;
-    private static final int UPDATE = 5;
-    private static final int ADD_AUTO_PROMOTED = 7;
-    private static final int REPLACE = 8;
 
     private final SteleClient client;
 
@@ -31,7 +25,7 @@ public final class ClusterClient {
 
     /** Adds a member; start its process afterwards. A learner replicates data but does not vote. */
     public CompletableFuture<MemberListResult> add(List<String> peerUrls, boolean asLearner) {
-        return change(asLearner ? ADD_LEARNER : ADD, 0, peerUrls);
+        return change(asLearner ? MemberOperation.ADD_LEARNER : MemberOperation.ADD, 0, peerUrls);
     }
 
     /**
@@ -39,7 +33,7 @@ public final class ClusterClient {
      * 3.
      */
     public CompletableFuture<MemberListResult> addAutoPromoted(List<String> peerUrls) {
-        return change(ADD_AUTO_PROMOTED, 0, peerUrls);
+        return change(MemberOperation.ADD_AUTO_PROMOTED, 0, peerUrls);
     }
 
     /**
@@ -52,29 +46,30 @@ public final class ClusterClient {
      * @return a result whose {@link MemberListResult#changed} is the new member
      */
     public CompletableFuture<MemberListResult> replace(long memberId, List<String> peerUrls, List<String> clientUrls) {
-        return change(REPLACE, memberId, peerUrls, clientUrls);
+        return change(MemberOperation.REPLACE, memberId, peerUrls, clientUrls);
     }
 
     /** Promotes a learner to a voting member. */
     public CompletableFuture<MemberListResult> promote(long memberId) {
-        return change(PROMOTE, memberId, List.of());
+        return change(MemberOperation.PROMOTE, memberId, List.of());
     }
 
     public CompletableFuture<MemberListResult> remove(long memberId) {
-        return change(REMOVE, memberId, List.of());
+        return change(MemberOperation.REMOVE, memberId, List.of());
     }
 
     /** Changes a member's peer URLs. */
     public CompletableFuture<MemberListResult> update(long memberId, List<String> peerUrls) {
-        return change(UPDATE, memberId, peerUrls);
+        return change(MemberOperation.UPDATE, memberId, peerUrls);
     }
 
-    private CompletableFuture<MemberListResult> change(int operation, long memberId, List<String> peerUrls) {
+    private CompletableFuture<MemberListResult> change(
+            MemberOperation operation, long memberId, List<String> peerUrls) {
         return change(operation, memberId, peerUrls, List.of());
     }
 
     private CompletableFuture<MemberListResult> change(
-            int operation, long memberId, List<String> peerUrls, List<String> clientUrls) {
+            MemberOperation operation, long memberId, List<String> peerUrls, List<String> clientUrls) {
         return list(client.writer().memberChange(operation, memberId, peerUrls, clientUrls), true);
     }
 

@@ -5,6 +5,7 @@ import io.stele.machine.request.RequestType;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.Arrays;
 import java.util.Locale;
@@ -14,10 +15,6 @@ import org.agrona.DirectBuffer;
 public final class RequestLevel {
     /** The longest request that the WAL and the page store of a level 1 member hold. */
     public static final int BASE_LENGTH_MAX = 8 * 1024 * 1024;
-
-    private static final int PUBLISH = 6;
-    private static final int ADD_AUTO_PROMOTED = 7;
-    private static final int REPLACE = 8;
 
     private RequestLevel() {}
 
@@ -32,10 +29,10 @@ public final class RequestLevel {
     }
 
     private static boolean autoPromotes(DirectBuffer request, int offset) {
-        int operation = new MemberChangeRequestDecoder()
+        MemberOperation operation = MemberOperation.get(new MemberChangeRequestDecoder()
                 .wrapAndApplyHeader(request, offset, new MessageHeaderDecoder())
-                .operation();
-        return operation == ADD_AUTO_PROMOTED || operation == REPLACE;
+                .operation());
+        return operation == MemberOperation.ADD_AUTO_PROMOTED || operation == MemberOperation.REPLACE;
     }
 
     private static boolean enablesAuth(DirectBuffer request, int offset) {
@@ -50,7 +47,7 @@ public final class RequestLevel {
         MemberChangeRequestDecoder change =
                 new MemberChangeRequestDecoder().wrapAndApplyHeader(request, offset, new MessageHeaderDecoder());
         change.skipName();
-        return change.operation() != PUBLISH
+        return MemberOperation.get(change.operation()) != MemberOperation.PUBLISH
                 && Arrays.stream(change.peerUrls().toLowerCase(Locale.ROOT).split(",", -1))
                         .map(String::trim)
                         .anyMatch(

@@ -21,6 +21,7 @@ import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import io.stele.transport.codec.WatchCancelRequestEncoder;
@@ -33,21 +34,6 @@ import org.agrona.MutableDirectBuffer;
 
 /** Encodes etcd's requests as native ones. {@link #buffer} holds the last request. Each thread has one writer. */
 public final class RequestWriter extends RequestEncoder<RequestWriter> {
-    /** The operations of a MemberChangeRequest. */
-    public enum MemberChange {
-        ADD(1),
-        ADD_LEARNER(2),
-        PROMOTE(3),
-        REMOVE(4),
-        UPDATE(5);
-
-        private final int number;
-
-        MemberChange(int number) {
-            this.number = number;
-        }
-    }
-
     private static final SortOrder[] ORDERS = {SortOrder.NONE, SortOrder.ASCEND, SortOrder.DESCEND};
     private static final SortTarget[] TARGETS = {
         SortTarget.KEY, SortTarget.VERSION, SortTarget.CREATE, SortTarget.MOD, SortTarget.VALUE
@@ -174,8 +160,8 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
         return end(encoder.limit());
     }
 
-    public RequestWriter memberChange(MemberChange change, long memberId, List<String> peerUrls) {
-        return memberChange(change.number, memberId, peerUrls, List.of());
+    public RequestWriter memberChange(MemberOperation change, long memberId, List<String> peerUrls) {
+        return memberChange(change, memberId, peerUrls, List.of());
     }
 
     /** Ends a request whose fixed fields were written into {@link #buffer}, up to {@code blockEnd}. */

@@ -17,7 +17,7 @@ import io.stele.gateway.etcdserverpb.MemberUpdateResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.node.MemberReader;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.node.RequestWriter.MemberChange;
+import io.stele.transport.codec.MemberOperation;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -58,7 +58,7 @@ public final class ClusterService {
 
     private void add(MemberAddRequest request, ResponseSink<MemberAddResponse> sink) {
         NodeCalls node = calls.get();
-        MemberChange change = request.getIsLearner() ? MemberChange.ADD_LEARNER : MemberChange.ADD;
+        MemberOperation change = request.getIsLearner() ? MemberOperation.ADD_LEARNER : MemberOperation.ADD;
         node.ask(
                 node.writer().memberChange(change, 0, request.getPeerURLsList()),
                 sink,
@@ -72,7 +72,7 @@ public final class ClusterService {
 
     private void remove(MemberRemoveRequest request, ResponseSink<MemberRemoveResponse> sink) {
         change(
-                MemberChange.REMOVE,
+                MemberOperation.REMOVE,
                 request.getID(),
                 List.of(),
                 sink,
@@ -84,7 +84,7 @@ public final class ClusterService {
 
     private void update(MemberUpdateRequest request, ResponseSink<MemberUpdateResponse> sink) {
         change(
-                MemberChange.UPDATE,
+                MemberOperation.UPDATE,
                 request.getID(),
                 request.getPeerURLsList(),
                 sink,
@@ -96,7 +96,7 @@ public final class ClusterService {
 
     private void promote(MemberPromoteRequest request, ResponseSink<MemberPromoteResponse> sink) {
         change(
-                MemberChange.PROMOTE,
+                MemberOperation.PROMOTE,
                 request.getID(),
                 List.of(),
                 sink,
@@ -107,7 +107,7 @@ public final class ClusterService {
     }
 
     private <R> void change(
-            MemberChange change,
+            MemberOperation change,
             long memberId,
             List<String> peerUrls,
             ResponseSink<R> sink,

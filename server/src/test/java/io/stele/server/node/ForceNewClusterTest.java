@@ -11,8 +11,8 @@ import io.stele.machine.StateCheck;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.StorageException;
+import io.stele.transport.codec.MemberOperation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -62,7 +62,7 @@ final class ForceNewClusterTest {
         survivor.killAndStart();
         assertAlone(survivor);
         assertEquals("2", survivor.getNow("a", false));
-        assertEquals("ok", survivor.change(MemberRequests.ADD, 0, "http://m4:2380"));
+        assertEquals("ok", survivor.change(MemberOperation.ADD, 0, "http://m4:2380"));
         long added = survivor.machine().members().members().stream()
                 .mapToLong(MemberRecord::memberId)
                 .filter(id -> id != survivor.id())
@@ -81,7 +81,7 @@ final class ForceNewClusterTest {
         cluster.rules = new MemberRules(1, false);
         cluster.members.forEach(Member::start);
         Member survivor = survivorOf();
-        assertNotEquals("ok", survivor.change(MemberRequests.ADD, 0, "http://m4:2380"));
+        assertNotEquals("ok", survivor.change(MemberOperation.ADD, 0, "http://m4:2380"));
         survivor.kill();
         cluster.forcesNew = true;
         survivor.start();

@@ -10,8 +10,8 @@ import io.stele.machine.StateCheck;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.StorageException;
+import io.stele.transport.codec.MemberOperation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -76,7 +76,7 @@ final class LiveDamageTest {
     void shouldNotFinishASnapshotThatMeetsDamage() {
         startFilled(3);
         Member victim = cluster.leader();
-        assertEquals("ok", victim.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", victim.change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         long learnerId = victim.idOf("m4");
         damage(victim);
         Member learner = cluster.join("m4", learnerId);

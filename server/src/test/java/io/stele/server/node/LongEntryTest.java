@@ -7,7 +7,7 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import java.util.Collections;
@@ -57,7 +57,7 @@ final class LongEntryTest {
     void shouldSendAConsistentSnapshotToAMemberThatJoinsDuringADeletion() {
         try (SimCluster cluster = filled()) {
             Member leader = cluster.leader();
-            assertEquals("ok", leader.change(MemberRequests.ADD, 0, "http://m4:2380"));
+            assertEquals("ok", leader.change(MemberOperation.ADD, 0, "http://m4:2380"));
             int[] refused = new int[1];
             cluster.garbler = frame -> refused[0] += isRefusal(frame) ? 1 : 0;
             Member joined = cluster.join("m4", leader.idOf("m4"));

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.AuthRequests;
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
+import io.stele.transport.codec.MemberOperation;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -35,8 +35,8 @@ final class MembershipTest {
         List<Member> others = cluster.others(leader);
         Member behind = others.get(0);
         behind.pausedUntilNs = Long.MAX_VALUE;
-        assertEquals("ok", leader.change(MemberRequests.REMOVE, others.get(1).id(), ""));
-        assertEquals("ok", leader.change(MemberRequests.REMOVE, others.get(2).id(), ""));
+        assertEquals("ok", leader.change(MemberOperation.REMOVE, others.get(1).id(), ""));
+        assertEquals("ok", leader.change(MemberOperation.REMOVE, others.get(2).id(), ""));
         others.forEach(Member::kill);
         leader.kill();
         behind.pausedUntilNs = 0;
@@ -53,14 +53,14 @@ final class MembershipTest {
         Member leader = cluster.leader();
         assertEquals("ok", leader.putNow("a", "1"));
         untilKnown();
-        assertEquals("ok", cluster.follower().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", cluster.follower().change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         assertEquals(
                 "etcdserver: too many learner members in cluster",
-                leader.change(MemberRequests.ADD_LEARNER, 0, "http://m5:2380"));
+                leader.change(MemberOperation.ADD_LEARNER, 0, "http://m5:2380"));
         long id = leader.idOf("m4");
         assertEquals(
                 "etcdserver: can only promote a learner member which is in sync with leader",
-                leader.change(MemberRequests.PROMOTE, id, ""));
+                leader.change(MemberOperation.PROMOTE, id, ""));
 
         Member fourth = cluster.join("m4", id);
         cluster.until(
@@ -68,7 +68,7 @@ final class MembershipTest {
         assertTrue(fourth.node.raft().membership().isLearner(id));
         assertServesAsALearnerOnly(fourth);
         untilKnown();
-        assertEquals("ok", leader.change(MemberRequests.PROMOTE, id, ""));
+        assertEquals("ok", leader.change(MemberOperation.PROMOTE, id, ""));
         cluster.until(
                 "the learner is a voter", () -> fourth.node.raft().membership().isVoter(id));
         assertEquals("ok", fourth.putNow("a", "2"));
@@ -87,19 +87,19 @@ final class MembershipTest {
         Member down = cluster.follower();
         down.kill();
         Member leader = cluster.leader();
-        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberRequests.ADD, 0, "http://m4:2380"));
+        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberOperation.ADD, 0, "http://m4:2380"));
         cluster.others(down).forEach(member -> {
             member.kill();
             cluster.rules = new MemberRules(2, false);
             member.start();
         });
         Member again = cluster.leader();
-        assertEquals("ok", again.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
-        assertEquals("ok", again.change(MemberRequests.ADD_LEARNER, 0, "http://m5:2380"));
+        assertEquals("ok", again.change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", again.change(MemberOperation.ADD_LEARNER, 0, "http://m5:2380"));
         assertEquals(
                 "etcdserver: too many learner members in cluster",
-                again.change(MemberRequests.ADD_LEARNER, 0, "http://m6:2380"));
-        assertEquals("ok", again.change(MemberRequests.ADD, 0, "http://m7:2380"));
+                again.change(MemberOperation.ADD_LEARNER, 0, "http://m6:2380"));
+        assertEquals("ok", again.change(MemberOperation.ADD, 0, "http://m7:2380"));
     }
 
     /** After its promotion the quorum would depend on the absent learner. */
@@ -108,7 +108,7 @@ final class MembershipTest {
         cluster = new SimCluster(1);
         Member leader = cluster.leader();
         assertEquals("ok", leader.putNow("a", "1"));
-        assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
+        assertEquals("ok", leader.change(MemberOperation.ADD_LEARNER, 0, "http://m2:2380"));
         Member learner = cluster.join("m2", leader.idOf("m2"));
         untilKnown();
         cluster.until(
@@ -117,11 +117,11 @@ final class MembershipTest {
         learner.kill();
         assertEquals(
                 "etcdserver: can only promote a learner member which is in sync with leader",
-                leader.change(MemberRequests.PROMOTE, id, ""));
+                leader.change(MemberOperation.PROMOTE, id, ""));
         assertEquals("ok", leader.putNow("a", "2"));
         learner.start();
         cluster.untilReady(learner);
-        assertEquals("ok", leader.change(MemberRequests.PROMOTE, id, ""));
+        assertEquals("ok", leader.change(MemberOperation.PROMOTE, id, ""));
     }
 
     /** The remaining member must not need the vote of a member whose removal was acknowledged. */
@@ -133,7 +133,7 @@ final class MembershipTest {
         Member other = cluster.follower();
         assertEquals("ok", leader.putNow("a", "1"));
         cluster.rounds(50);
-        assertEquals("ok", leader.change(MemberRequests.REMOVE, leader.id(), ""));
+        assertEquals("ok", leader.change(MemberOperation.REMOVE, leader.id(), ""));
         leader.kill();
         assertEquals("1", other.getNow("a", false));
         other.killAndStart();
@@ -147,7 +147,7 @@ final class MembershipTest {
         Member leader = cluster.leader();
         Member other = cluster.follower();
         assertEquals("ok", leader.putNow("a", "1"));
-        assertEquals("ok", other.change(MemberRequests.REMOVE, leader.id(), ""));
+        assertEquals("ok", other.change(MemberOperation.REMOVE, leader.id(), ""));
         leader.kill();
         assertEquals("1", other.getNow("a", false));
     }
@@ -165,7 +165,7 @@ final class MembershipTest {
         Member leader = cluster.leader();
         assertNotSame(lost, leader);
         cluster.rounds(500);
-        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberRequests.REMOVE, leader.id(), ""));
+        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberOperation.REMOVE, leader.id(), ""));
         assertEquals("1", leader.getNow("a", false));
     }
 
@@ -174,7 +174,7 @@ final class MembershipTest {
         assertEquals("1", learner.getNow("a", true));
         assertEquals(refusal, learner.getNow("a", false));
         assertEquals(refusal, learner.putNow("a", "2"));
-        assertEquals(refusal, learner.change(MemberRequests.ADD_LEARNER, 0, "http://m6:2380"));
+        assertEquals(refusal, learner.change(MemberOperation.ADD_LEARNER, 0, "http://m6:2380"));
         DirectBuffer watch = AuthRequests.watch("", "\0");
         assertEquals(refusal, learner.sendNow(watch));
     }
@@ -184,7 +184,7 @@ final class MembershipTest {
     void shouldLetALearnerDetectTheLossOfTheLeader() {
         cluster = new SimCluster(1);
         Member leader = cluster.leader();
-        assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
+        assertEquals("ok", leader.change(MemberOperation.ADD_LEARNER, 0, "http://m2:2380"));
         Member learner = cluster.join("m2", leader.idOf("m2"));
         cluster.until("the learner has a leader", () -> learner.node.status().led());
         leader.kill();
@@ -198,7 +198,7 @@ final class MembershipTest {
         cluster = new SimCluster(3);
         Member leader = cluster.leader();
         Member removed = cluster.follower();
-        assertEquals("ok", leader.change(MemberRequests.REMOVE, removed.id(), ""));
+        assertEquals("ok", leader.change(MemberOperation.REMOVE, removed.id(), ""));
         assertFalse(leader.node.raft().membership().contains(removed.id()));
         assertTrue(leader.machine().members().wasRemoved(removed.id()));
         long term = leader.node.raft().term();
@@ -208,7 +208,7 @@ final class MembershipTest {
         cluster.until(
                 "the member knows of its removal", () -> removed.node.status().removed());
         assertFalse(leader.node.status().removed());
-        assertEquals("etcdserver: member not found", leader.change(MemberRequests.REMOVE, removed.id(), ""));
+        assertEquals("etcdserver: member not found", leader.change(MemberOperation.REMOVE, removed.id(), ""));
     }
 
     /** After a restart, no other member could tell it that the removal was committed. */
@@ -219,7 +219,7 @@ final class MembershipTest {
         Member removed = cluster.follower();
         assertEquals("ok", leader.putNow("a", "1"));
         cluster.rounds(50);
-        assertEquals("ok", leader.change(MemberRequests.REMOVE, removed.id(), ""));
+        assertEquals("ok", leader.change(MemberOperation.REMOVE, removed.id(), ""));
         removed.kill(); // at once, as an operator may after the acknowledgement
         leader.killAndStart();
         assertEquals("1", cluster.leader().getNow("a", false));
@@ -246,28 +246,28 @@ final class MembershipTest {
         cluster = new SimCluster(3);
         Member leader = cluster.leader();
         String taken = "http://" + cluster.follower().name + ":2380";
-        assertEquals("etcdserver: Peer URLs already exists", leader.change(MemberRequests.ADD, 0, taken));
-        assertEquals("etcdserver: given member URLs are invalid", leader.change(MemberRequests.ADD, 0, "m4"));
-        assertEquals("etcdserver: given member URLs are invalid", leader.change(MemberRequests.ADD, 0, "http://m4:0"));
+        assertEquals("etcdserver: Peer URLs already exists", leader.change(MemberOperation.ADD, 0, taken));
+        assertEquals("etcdserver: given member URLs are invalid", leader.change(MemberOperation.ADD, 0, "m4"));
+        assertEquals("etcdserver: given member URLs are invalid", leader.change(MemberOperation.ADD, 0, "http://m4:0"));
         String many = "http://m4:2380" + ",http://m4:2380".repeat(1200);
-        assertEquals("etcdserver: request is too large", leader.change(MemberRequests.ADD, 0, many));
-        assertEquals("etcdserver: member not found", leader.change(MemberRequests.PROMOTE, 77, ""));
+        assertEquals("etcdserver: request is too large", leader.change(MemberOperation.ADD, 0, many));
+        assertEquals("etcdserver: member not found", leader.change(MemberOperation.PROMOTE, 77, ""));
         assertEquals(
                 "etcdserver: can only promote a learner member",
-                leader.change(MemberRequests.PROMOTE, leader.id(), ""));
+                leader.change(MemberOperation.PROMOTE, leader.id(), ""));
         cluster.follower().kill();
         Member alive = cluster.follower();
-        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberRequests.ADD, 0, "http://m4:2380"));
-        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberRequests.REMOVE, alive.id(), ""));
+        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberOperation.ADD, 0, "http://m4:2380"));
+        assertEquals("etcdserver: unhealthy cluster", leader.change(MemberOperation.REMOVE, alive.id(), ""));
     }
 
     @Test
     void shouldRequireEnoughStartedMembers() {
         cluster = new SimCluster(1);
         Member leader = cluster.leader();
-        assertEquals(NOT_STARTED, leader.change(MemberRequests.REMOVE, leader.id(), ""));
-        assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
-        assertEquals("ok", leader.change(MemberRequests.REMOVE, leader.idOf("m2"), ""));
+        assertEquals(NOT_STARTED, leader.change(MemberOperation.REMOVE, leader.id(), ""));
+        assertEquals("ok", leader.change(MemberOperation.ADD_LEARNER, 0, "http://m2:2380"));
+        assertEquals("ok", leader.change(MemberOperation.REMOVE, leader.idOf("m2"), ""));
         assertEquals(1, leader.machine().members().members().size());
     }
 
@@ -276,7 +276,7 @@ final class MembershipTest {
         cluster = new SimCluster(1);
         Member first = cluster.leader();
         assertEquals("ok", first.putNow("a", "1"));
-        assertEquals("ok", first.change(MemberRequests.ADD, 0, "http://m2:2380"));
+        assertEquals("ok", first.change(MemberOperation.ADD, 0, "http://m2:2380"));
         Member second = cluster.join("m2", first.idOf("m2"));
         assertEquals("ok", second.putNow("a", "2"));
         assertEquals("2", first.getNow("a", false));
@@ -292,7 +292,7 @@ final class MembershipTest {
         writeMoreLogThanIsKept(first);
         long logBytes = first.node.log().lengthInBytes();
         assertTrue(logBytes <= 128 * 1024, () -> "alone, with " + logBytes + " bytes of log");
-        assertEquals("ok", first.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
+        assertEquals("ok", first.change(MemberOperation.ADD_LEARNER, 0, "http://m2:2380"));
         long id = first.idOf("m2");
         Member second = cluster.join("m2", id);
         cluster.until(
@@ -349,7 +349,7 @@ final class MembershipTest {
         assertEquals("ok", leader.putNow("a", "1"));
         int added = 0;
         for (int i = 0; i < 10; i++) {
-            leader.sendChange(i, MemberRequests.ADD, 0, "http://new-" + i + ":2380");
+            leader.sendChange(i, MemberOperation.ADD, 0, "http://new-" + i + ":2380");
             cluster.round();
         }
         for (int i = 0; i < 10; i++) {
@@ -366,7 +366,7 @@ final class MembershipTest {
         assertEquals("ok", leader.putNow("a", "1"));
         cluster.rounds(100);
         long before = cluster.nowNs;
-        leader.sendChange(1, MemberRequests.REMOVE, leader.id(), "");
+        leader.sendChange(1, MemberOperation.REMOVE, leader.id(), "");
         cluster.until("another member leads", () -> {
             leader.put(2, "a", "2");
             return cluster.members.stream().anyMatch(member -> member != leader && member.isLeader());
@@ -379,7 +379,7 @@ final class MembershipTest {
         cluster = new SimCluster(3);
         Member leader = cluster.leader();
         long moved = cluster.follower().id();
-        assertEquals("ok", leader.change(MemberRequests.UPDATE, moved, "http://elsewhere:2380"));
+        assertEquals("ok", leader.change(MemberOperation.UPDATE, moved, "http://elsewhere:2380"));
         assertEquals(
                 List.of("http://elsewhere:2380"),
                 leader.machine().members().member(moved).peerUrls());

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.wal.Superblock;
+import io.stele.transport.codec.MemberOperation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -197,7 +197,7 @@ final class OldImageTest {
         Member leader = cluster.leader();
         Member behind = cluster.follower();
         cluster.rounds(200);
-        assertEquals("ok", leader.change(MemberRequests.ADD, 0, "http://m3:2380"));
+        assertEquals("ok", leader.change(MemberOperation.ADD, 0, "http://m3:2380"));
         Member emptied = cluster.join("m3", leader.idOf("m3"));
         cluster.untilReady(emptied);
         cluster.rounds(6000); // all members have checkpointed the membership

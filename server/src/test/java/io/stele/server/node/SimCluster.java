@@ -25,6 +25,7 @@ import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
 import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.peer.PeerAddress;
@@ -240,12 +241,12 @@ public final class SimCluster implements AutoCloseable {
         }
 
         /** Requests a membership change; the result is {@code ok} or an error. */
-        public String change(int operation, long memberId, String peerUrls) {
+        public String change(MemberOperation operation, long memberId, String peerUrls) {
             sendChange(++lastCorrelationId, operation, memberId, peerUrls);
             return answer();
         }
 
-        void sendChange(long correlationId, int operation, long memberId, String peerUrls) {
+        void sendChange(long correlationId, MemberOperation operation, long memberId, String peerUrls) {
             requests.memberChange(operation, memberId, List.of(peerUrls), List.of());
             send(requests.buffer(), requests.withId(correlationId));
         }

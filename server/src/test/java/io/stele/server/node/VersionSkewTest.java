@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.codec.DigestProbeDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -58,7 +58,7 @@ final class VersionSkewTest {
     @Test
     void shouldWaitForALearnerThatHasNotStarted() {
         startOld();
-        assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", cluster.leader().change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         cluster.members.forEach(member -> restart(member, NEW));
         assertLevel(OLD);
         assertTrue(enableAuth(cluster.follower()).endsWith("is unreachable: start or remove it"));
@@ -121,7 +121,7 @@ final class VersionSkewTest {
         assertLevel(NEW);
         cluster.garbler = frame ->
                 put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.clusterLevelEncodingOffset(), OLD);
-        assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", cluster.leader().change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         Member old = cluster.join("m4", cluster.leader().idOf("m4"));
         restart(old, OLD);
         assertEquals("ok", cluster.leader().putNow("key", "value"));
@@ -148,7 +148,7 @@ final class VersionSkewTest {
     @Test
     void shouldStopBeforeANewerSnapshotReachesTheDisk() {
         cluster = new SimCluster(3);
-        assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", cluster.leader().change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         cluster.garbler = frame ->
                 put(frame, SnapshotChunkDecoder.TEMPLATE_ID, SnapshotChunkDecoder.featureLevelEncodingOffset(), 9);
         Member learner = cluster.join("m4", cluster.leader().idOf("m4"));

@@ -14,6 +14,7 @@ import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.PromotionCheck;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.MemberOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -23,12 +24,6 @@ import java.util.SplittableRandom;
  * added members, and stops those of removed ones after a delay.
  */
 final class Administrator {
-    private static final int ADD = 1;
-    private static final int ADD_LEARNER = 2;
-    private static final int PROMOTE = 3;
-    private static final int REMOVE = 4;
-    private static final int ADD_AUTO_PROMOTED = 7;
-    private static final int REPLACE = 8;
     private static final int MEMBERS_EVER_MAX = 16;
     private static final long LOOK_NS = 50 * MS_NS;
     /** The timeout of an administrative request. */
@@ -172,35 +167,41 @@ final class Administrator {
         long[] learners = table.membership().learners();
         long voter = voters[random.nextInt(voters.length)];
         switch (random.nextInt(6)) {
-            case 0 -> add(variants.nextBoolean() ? ADD_LEARNER : ADD_AUTO_PROMOTED, 0, Sometimes.LEARNER_ADDED);
-            case 1 -> add(ADD, 0, Sometimes.VOTER_ADDED);
+            case 0 ->
+                add(
+                        variants.nextBoolean() ? MemberOperation.ADD_LEARNER : MemberOperation.ADD_AUTO_PROMOTED,
+                        0,
+                        Sometimes.LEARNER_ADDED);
+            case 1 -> add(MemberOperation.ADD, 0, Sometimes.VOTER_ADDED);
             case 2, 3 -> {
                 if (learners.length > 0) {
                     promotions.onPromotionRequested(learners[0]);
-                    change(PROMOTE, learners[0], "", Sometimes.LEARNER_PROMOTED);
+                    change(MemberOperation.PROMOTE, learners[0], "", Sometimes.LEARNER_PROMOTED);
                 } else {
                     moveLeader(voter);
                 }
             }
             case 4 -> {
                 if (voters.length > world.options.votersMin && variants.nextInt(3) == 0) {
-                    add(REPLACE, voter, Sometimes.MEMBER_REPLACED);
+                    add(MemberOperation.REPLACE, voter, Sometimes.MEMBER_REPLACED);
                 } else if (voters.length > world.options.votersMin) {
-                    change(REMOVE, voter, "", Sometimes.MEMBER_REMOVED);
+                    change(MemberOperation.REMOVE, voter, "", Sometimes.MEMBER_REMOVED);
                 }
             }
             default -> moveLeader(voter);
         }
     }
 
-    private void add(int operation, long replacedId, Sometimes onSuccess) {
+    private void add(MemberOperation operation, long replacedId, Sometimes onSuccess) {
         if (world.members.size() < MEMBERS_EVER_MAX) {
-            int port = operation == ADD || operation == ADD_LEARNER ? 2380 : PromotionCheck.AUTO_PROMOTED_PORT;
+            int port = operation == MemberOperation.ADD || operation == MemberOperation.ADD_LEARNER
+                    ? 2380
+                    : PromotionCheck.AUTO_PROMOTED_PORT;
             change(operation, replacedId, "http://m" + (world.members.size() + 1) + ":" + port, onSuccess);
         }
     }
 
-    private void change(int operation, long memberId, String peerUrls, Sometimes onSuccess) {
+    private void change(MemberOperation operation, long memberId, String peerUrls, Sometimes onSuccess) {
         RequestWriter change = new RequestWriter().memberChange(operation, memberId, List.of(peerUrls), List.of());
         SimMember concerned = world.memberById(memberId);
         ask(onSuccess + " " + (concerned == null ? peerUrls : concerned), change, onSuccess);

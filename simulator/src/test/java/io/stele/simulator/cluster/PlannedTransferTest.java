@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.node.request.MemberRequests;
 import io.stele.simulator.Decision;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.MemberOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -153,7 +153,7 @@ class PlannedTransferTest {
         }
 
         private RequestWriter remove(SimMember member) {
-            return new RequestWriter().memberChange(MemberRequests.REMOVE, member.memberId(), List.of(), List.of());
+            return new RequestWriter().memberChange(MemberOperation.REMOVE, member.memberId(), List.of(), List.of());
         }
 
         private void ask(SimMember member, RequestWriter request) {

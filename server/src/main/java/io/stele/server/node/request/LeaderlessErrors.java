@@ -6,6 +6,7 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 
 /** etcd's error for a request that has waited in vain for a leader, and has had no effect. */
@@ -33,12 +34,12 @@ final class LeaderlessErrors {
     }
 
     private static ApiError ofMemberChange(Envelope request) {
-        int operation = new MemberChangeRequestDecoder()
+        MemberOperation operation = MemberOperation.get(new MemberChangeRequestDecoder()
                 .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder())
-                .operation();
+                .operation());
         return switch (operation) {
-            case MemberRequests.ADD, MemberRequests.ADD_LEARNER -> ApiError.UNHEALTHY;
-            case MemberRequests.PROMOTE -> ApiError.NO_LEADER;
+            case ADD, ADD_LEARNER -> ApiError.UNHEALTHY;
+            case PROMOTE -> ApiError.NO_LEADER;
             default -> ApiError.TIMEOUT;
         };
     }

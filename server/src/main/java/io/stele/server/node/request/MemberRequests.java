@@ -1,5 +1,6 @@
 package io.stele.server.node.request;
 
+import io.stele.transport.codec.MemberOperation;
 import io.stele.consensus.Leadership;
 import io.stele.consensus.ProposeResult;
 import io.stele.consensus.Proposer;
@@ -36,14 +37,6 @@ import org.agrona.ExpandableArrayBuffer;
 
 /** Handles membership requests: lists members, checks and proposes changes as etcd does, and transfers leadership. */
 public final class MemberRequests {
-    public static final int ADD = 1;
-    public static final int ADD_LEARNER = 2;
-    public static final int PROMOTE = 3;
-    public static final int REMOVE = 4;
-    public static final int UPDATE = 5;
-    static final int PUBLISH = 6;
-    public static final int ADD_AUTO_PROMOTED = 7;
-    public static final int REPLACE = 8;
 
     private static final long PROMOTION_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -149,14 +142,14 @@ public final class MemberRequests {
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
         request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
 
-        int operation = request.operation();
+        MemberOperation operation = request.operation();
         long memberId = isAddition(operation) ? newMemberId() : request.memberId();
         MemberRecord record = record(operation, memberId, request);
         ApiError error = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(operation, memberId, record);
         if (error == ApiError.LEARNER_NOT_READY && awaitsLearner(envelope, memberId, nowNs)) {
             return false;
         }
-        if (error == null && operation == REPLACE && !check().isQuorumHeard(memberId, envelope)) {
+        if (error == null && operation == MemberOperation.REPLACE && !check().isQuorumHeard(memberId, envelope)) {
             if (hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
                 return false;
             }
@@ -200,12 +193,12 @@ public final class MemberRequests {
         return !request.isExpired(nowNs + Envelope.TIMEOUT_NS - waitNs);
     }
 
-    private static boolean isAddition(int operation) {
-        return operation == ADD || operation == ADD_LEARNER || operation == ADD_AUTO_PROMOTED;
+    private static boolean isAddition(MemberOperation operation) {
+        return operation == MemberOperation.ADD || operation == MemberOperation.ADD_LEARNER || operation == MemberOperation.ADD_AUTO_PROMOTED;
     }
 
-    private static boolean isRemoval(int operation) {
-        return operation == REMOVE || operation == REPLACE;
+    private static boolean isRemoval(MemberOperation operation) {
+        return operation == MemberOperation.REMOVE || operation == MemberOperation.REPLACE;
     }
 
     private ReconfigurationCheck check() {
@@ -249,7 +242,7 @@ public final class MemberRequests {
     }
 
     /** The record that a change carries: for a replacement, that of the new member. */
-    private MemberRecord record(int operation, long memberId, MemberChangeRequestDecoder request) {
+    private MemberRecord record(MemberOperation operation, long memberId, MemberChangeRequestDecoder request) {
         String name = request.name();
         List<String> peerUrls = split(request.peerUrls());
         List<String> clientUrls = split(request.clientUrls());
@@ -274,7 +267,7 @@ public final class MemberRequests {
     }
 
     /** The reply names the member of the first step. */
-    private static MembershipChange toChange(int operation, long memberId, MemberRecord record) {
+    private static MembershipChange toChange(MemberOperation operation, long memberId, MemberRecord record) {
         return switch (operation) {
             case ADD, PROMOTE -> MembershipChange.addVoter(memberId);
             case ADD_LEARNER, ADD_AUTO_PROMOTED -> MembershipChange.addLearner(memberId);
@@ -290,10 +283,10 @@ public final class MemberRequests {
         return id == 0 ? 1 : id;
     }
 
-    private ApiError refusal(int operation, long memberId, MemberRecord record) {
+    private ApiError refusal(MemberOperation operation, long memberId, MemberRecord record) {
         ReconfigurationCheck check = check();
         boolean isAdded = isAddition(operation);
-        if (operation < ADD || operation > REPLACE) {
+        if (operation == MemberOperation.SBE_UNKNOWN || operation == MemberOperation.NULL_VAL) {
             return ApiError.UNIMPLEMENTED;
         }
         if (!isAdded && state.machine().members().member(memberId) == null) {
@@ -302,7 +295,7 @@ public final class MemberRequests {
         if (!record.isEncodable()) {
             return ApiError.REQUEST_TOO_LARGE;
         }
-        if (isAdded || operation == UPDATE || operation == REPLACE) {
+        if (isAdded || operation == MemberOperation.UPDATE || operation == MemberOperation.REPLACE) {
             if (!areUrls(record.peerUrls()) || !areClientUrls(record.clientUrls())) {
                 return ApiError.MEMBER_URLS_INVALID;
             }
@@ -460,7 +453,7 @@ public final class MemberRequests {
         request.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .correlationId(0)
                 .memberId(raft.memberId())
-                .operation((short) PUBLISH);
+                .operation(MemberOperation.PUBLISH);
         request.name(config.name()).peerUrls("").clientUrls(String.join(",", config.clientUrls()));
         requests.submit(buffer, request.limit());
         return 1;

@@ -10,12 +10,12 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.codec.MemberOperation;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -169,7 +169,7 @@ final class CorruptionCheckTest {
             cluster.leader().moveLeader(odd.id());
             cluster.rounds(200);
         }
-        assertEquals("ok", consistent.change(MemberRequests.REMOVE, odd.id(), ""));
+        assertEquals("ok", consistent.change(MemberOperation.REMOVE, odd.id(), ""));
         cluster.until("serves", () -> !consistent.node.isClusterCorrupt());
         cluster.until("the snapshot is installed", () -> empty.machine().keyCount() == 22);
         assertEquals("2", consistent.getNow("k", false));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
@@ -49,7 +49,7 @@ final class AddressChangeTest implements SimPeerFaults {
         cluster.until("it has a leader", () -> moved.node.raft().leaderId() != 0);
 
         assertEquals("1", moved.getNow("a", false));
-        assertEquals("ok", moved.change(MemberRequests.UPDATE, movedId, URL));
+        assertEquals("ok", moved.change(MemberOperation.UPDATE, movedId, URL));
         assertEquals("ok", moved.putNow("b", "2"));
         assertEquals(
                 List.of(URL),

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
@@ -23,13 +23,13 @@ final class ProvisionalPeersTest {
         Member away = cluster.follower();
         assertEquals("ok", leader.putNow("a", "1"));
         away.kill();
-        assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", leader.change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         long id = leader.idOf("m4");
         Member fourth = cluster.join("m4", id);
         cluster.until(
                 "the new member has installed a snapshot",
                 () -> fourth.machine().keyCount() == 1);
-        cluster.until("promoted", () -> "ok".equals(cluster.leader().change(MemberRequests.PROMOTE, id, "")));
+        cluster.until("promoted", () -> "ok".equals(cluster.leader().change(MemberOperation.PROMOTE, id, "")));
         cluster.until(
                 "the new member can campaign",
                 () -> fourth.node.raft().membership().isVoter(id)
@@ -100,7 +100,7 @@ final class ProvisionalPeersTest {
             Member away = cluster.follower();
             long id = away.id();
             away.kill();
-            assertEquals("ok", leader.change(MemberRequests.UPDATE, leader.id(), "http://moved:2380"));
+            assertEquals("ok", leader.change(MemberOperation.UPDATE, leader.id(), "http://moved:2380"));
             cutOff[0] = leader.id();
             cutOff[1] = id;
             away.start();
