@@ -25,16 +25,12 @@
 
   <build>
     <plugins>
-      <!-- Applications know these packages by the module name that they were released under. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>stele.transport</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
+          <!-- Otherwise a second build would shade the shaded jar. -->
+          <forceCreation>true</forceCreation>
         </configuration>
         <executions>
           <execution><!-- encoded requests, for the tests of the transport -->
@@ -97,6 +93,106 @@
                 <argument>${project.basedir}/src/main/resources/client-messages.xml</argument>
               </arguments>
               <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- bcrypt has no module descriptor, so a module that required it could not be linked. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>at.favre.lib:*</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>at.favre.lib:*</artifact>
+                  <includes>
+                    <include>at/**</include>
+                  </includes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>at.favre.lib</pattern>
+                  <shadedPattern>io.stele.transport.shaded</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- These packages were released in the module stele.transport, together with those that stele-transport has now.
+           An application that requires that name still reads both. -->
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.3.0.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+            <configuration>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <module>
+                <moduleInfoSource>
+                  open module stele.transport {
+                    requires transitive org.agrona;
+                    requires static transitive stele.transport.network;
+                    exports io.stele.transport;
+                    exports io.stele.transport.codec;
+                    exports io.stele.transport.snapshot;
+                    exports io.stele.transport.view;
+                  }
+                </moduleInfoSource>
+              </module>
+              <!-- Agrona's types are in the client's API, and jlink refuses its jar, which has no descriptor. -->
+              <modules>
+                <module>
+                  <artifact>
+                    <groupId>org.agrona</groupId>
+                    <artifactId>agrona</artifactId>
+                    <version>${agrona.version}</version>
+                  </artifact>
+                  <moduleInfo>
+                    <name>org.agrona</name>
+                    <requires>*;</requires>
+                    <exports>*;</exports>
+                  </moduleInfo>
+                </module>
+              </modules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>attach-artifact</goal>
+            </goals>
+            <configuration>
+              <artifacts>
+                <artifact>
+                  <file>${project.build.directory}/modules/agrona-${agrona.version}.jar</file>
+                  <classifier>agrona</classifier>
+                </artifact>
+              </artifacts>
             </configuration>
           </execution>
         </executions>

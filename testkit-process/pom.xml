@@ -73,12 +73,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <!-- Otherwise a second build would keep the descriptor of the first. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <!-- The bundled jars are compressed already. -->
             <compress>false</compress>
-            <manifestEntries>
-              <Automatic-Module-Name>io.stele.testkit.process</Automatic-Module-Name>
-            </manifestEntries>
           </archive>
         </configuration>
       </plugin>
@@ -97,6 +96,33 @@
                 <exclude>io.stele:stele-server</exclude>
                 <exclude>io.stele:stele-gateway</exclude>
               </classpathDependencyExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- An automatic module would not let an application read the client, which is an explicit one. -->
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.3.0.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+            <configuration>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <module>
+                <moduleInfoSource>
+                  open module io.stele.testkit.process {
+                    requires transitive io.stele.client;
+                    requires stele.transport.network;
+                    requires static org.junit.jupiter.api;
+                    exports io.stele.testkit.process;
+                  }
+                </moduleInfoSource>
+              </module>
             </configuration>
           </execution>
         </executions>

@@ -33,6 +33,7 @@ final class ModulePathTest {
                         new io.stele.client.recipes.Barrier(client, "b").hold().join();
                         client.kv().stream(Bytes.of("a"), GetOptions.DEFAULT, pair -> OUT.print(
                                 pair.buffer().getStringWithoutLengthUtf8(pair.valueOffset(), 1))).join();
+                        client.auth().addUser("user" + System.nanoTime(), "password").join();
                         client.blocking().revoke(1);
                     } catch (SteleException e) {
                         OUT.print(e.code() == ErrorCode.NOT_FOUND);
@@ -41,17 +42,24 @@ final class ModulePathTest {
             }
             """;
 
+    private static final String TRANSPORT_MAIN = """
+            package app;
+
+            public class Main {
+                static final java.io.PrintStream OUT = System.out;
+
+                public static void main(String[] args) {
+                    OUT.print(io.stele.transport.codec.ErrorCode.OK + " " + io.stele.transport.tls.TlsVersion.TLS_1_3);
+                }
+            }
+            """;
+
+    @TempDir
+    private Path directory;
+
     @Test
-    void shouldNeedOneRequires(@TempDir Path directory) throws Exception {
-        Path[] jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .map(Path::of)
-                .filter(jar -> jar.getFileName().toString().matches("(stele-client|stele-protocol|agrona)-.*jar"))
-                .toArray(Path[]::new);
-        String modulePath =
-                required(ModuleFinder.of(jars), "io.stele.client").collect(Collectors.joining(File.pathSeparator));
-        Files.writeString(directory.resolve("module-info.java"), "module app { requires io.stele.client; }");
-        Files.writeString(directory.resolve("Main.java"), MAIN);
-        assertEquals("", run(directory, "javac", "-p", modulePath, "-d", "out", "module-info.java", "Main.java"));
+    void shouldNeedOneRequires() throws Exception {
+        String modulePath = compile("io.stele.client", MAIN);
         try (ProcessStele stele = ProcessStele.start()) {
             assertEquals(
                     "1true",
@@ -64,6 +72,49 @@ final class ModulePathTest {
                             "app/app.Main",
                             stele.endpoints()));
         }
+    }
+
+    @Test
+    void shouldKeepThePackagesOfTheReleasedTransportModule() throws Exception {
+        String modulePath = compile("stele.transport", TRANSPORT_MAIN);
+        assertEquals(
+                "OK TLS_1_3",
+                run(directory, "java", "-p", modulePath + File.pathSeparator + "out", "-m", "app/app.Main"));
+    }
+
+    /** As the manual describes it: the jar of Agrona that has a descriptor goes first. */
+    @Test
+    void shouldLinkARuntimeImage() throws Exception {
+        String modulePath = String.join(
+                File.pathSeparator,
+                Path.of("../protocol/target/modules").toAbsolutePath().toString(),
+                compile("io.stele.client", MAIN),
+                "out");
+        run(directory, "jlink", "-p", modulePath, "--add-modules", "app", "--output", "image");
+        try (ProcessStele stele = ProcessStele.start()) {
+            assertEquals(
+                    "1true",
+                    run(
+                            directory,
+                            directory.resolve("image/bin/java").toString(),
+                            "-m",
+                            "app/app.Main",
+                            stele.endpoints()));
+        }
+    }
+
+    /** Compiles an application that requires one module, and returns its module path. */
+    private String compile(String module, String main) throws Exception {
+        Path[] jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(Path::of)
+                .filter(jar -> jar.getFileName().toString().matches("(stele-(client|protocol|transport)|agrona)-.*jar"))
+                .toArray(Path[]::new);
+        String modulePath =
+                required(ModuleFinder.of(jars), module).distinct().collect(Collectors.joining(File.pathSeparator));
+        Files.writeString(directory.resolve("module-info.java"), "module app { requires " + module + "; }");
+        Files.writeString(directory.resolve("Main.java"), main);
+        assertEquals("", run(directory, "javac", "-p", modulePath, "-d", "out", "module-info.java", "Main.java"));
+        return modulePath;
     }
 
     /** Like Maven, which puts on the module path only what descriptors require. */
@@ -81,7 +132,9 @@ final class ModulePathTest {
     }
 
     private static String run(Path directory, String... command) throws Exception {
-        command[0] = Path.of(System.getProperty("java.home"), "bin", command[0]).toString();
+        command[0] = Path.of(System.getProperty("java.home"), "bin")
+                .resolve(command[0])
+                .toString();
         Process process = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
