@@ -510,7 +510,7 @@
     <sbe:message name="MemberChangeRequest" id="31" semanticType="REQUEST" description="Changes the membership">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="memberId" id="2" type="int64" description="Member; 0 when it is to be added"/>
-        <field name="operation" id="3" type="uint8" description="A MemberOperation"/>
+        <field name="operation" id="3" type="MemberOperation" description="What to do"/>
         <data name="name" id="4" type="varText" description="PUBLISH: name"/>
         <data name="peerUrls" id="5" type="varText" description="Additions, UPDATE, REPLACE: comma-separated"/>
         <data name="clientUrls" id="6" type="varText" description="PUBLISH, REPLACE: comma-separated"/>

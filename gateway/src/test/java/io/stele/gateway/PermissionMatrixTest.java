@@ -16,7 +16,6 @@ import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.node.AuthChangeRequest;
 import io.stele.gateway.node.IndexMessages;
 import io.stele.gateway.node.RequestWriter;
-import io.stele.gateway.node.RequestWriter.MemberChange;
 import io.stele.gateway.stelepb.IndexCreateRequest;
 import io.stele.gateway.stelepb.IndexDropRequest;
 import io.stele.gateway.stelepb.SelectRequest;
@@ -30,6 +29,7 @@ import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.CloseSessionRequestEncoder;
 import io.stele.transport.codec.DowngradeAction;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionRequestEncoder;
 import io.stele.transport.codec.PingRequestEncoder;
@@ -230,7 +230,7 @@ final class PermissionMatrixTest {
                 ok(Role.READER, out.leaseTimeToLive(1, true)),
                 ok(Role.READER, out.leases()),
                 ok(Role.NO_ROLE, out.memberList(true)),
-                of(Role.ROOT, Status.Code.NOT_FOUND, out.memberChange(MemberChange.REMOVE, 9, List.of())),
+                of(Role.ROOT, Status.Code.NOT_FOUND, out.memberChange(MemberOperation.REMOVE, 9, List.of())),
                 of(Role.ROOT, Status.Code.FAILED_PRECONDITION, out.moveLeader(9)),
                 ok(Role.NO_ROLE, out.alarm(AlarmAction.LIST, 0, 0)),
                 ok(Role.ROOT, out.alarm(AlarmAction.DISARM, 0, 1)),

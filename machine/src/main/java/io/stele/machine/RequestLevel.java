@@ -29,9 +29,9 @@ public final class RequestLevel {
     }
 
     private static boolean autoPromotes(DirectBuffer request, int offset) {
-        MemberOperation operation = MemberOperation.get(new MemberChangeRequestDecoder()
+        MemberOperation operation = new MemberChangeRequestDecoder()
                 .wrapAndApplyHeader(request, offset, new MessageHeaderDecoder())
-                .operation());
+                .operation();
         return operation == MemberOperation.ADD_AUTO_PROMOTED || operation == MemberOperation.REPLACE;
     }
 
@@ -47,7 +47,7 @@ public final class RequestLevel {
         MemberChangeRequestDecoder change =
                 new MemberChangeRequestDecoder().wrapAndApplyHeader(request, offset, new MessageHeaderDecoder());
         change.skipName();
-        return MemberOperation.get(change.operation()) != MemberOperation.PUBLISH
+        return change.operation() != MemberOperation.PUBLISH
                 && Arrays.stream(change.peerUrls().toLowerCase(Locale.ROOT).split(",", -1))
                         .map(String::trim)
                         .anyMatch(

@@ -29,6 +29,7 @@ import io.stele.transport.codec.LeaseRevokeRequestEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestEncoder;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberListRequestEncoder;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.MetricsRequestEncoder;
 import io.stele.transport.codec.MoveLeaderRequestEncoder;
@@ -119,9 +120,10 @@ public abstract class RequestEncoder<R> {
         return end(encoder.limit());
     }
 
-    public final R memberChange(int operation, long memberId, List<String> peerUrls, List<String> clientUrls) {
+    public final R memberChange(
+            MemberOperation operation, long memberId, List<String> peerUrls, List<String> clientUrls) {
         var encoder = new MemberChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).memberId(memberId).operation((short) operation);
+        encoder.correlationId(0).memberId(memberId).operation(operation);
         encoder.name("").peerUrls(String.join(",", peerUrls)).clientUrls(String.join(",", clientUrls));
         return end(encoder.limit());
     }

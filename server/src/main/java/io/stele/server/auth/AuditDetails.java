@@ -23,8 +23,6 @@ public final class AuditDetails {
     /** One more than the audit log prints, so that it marks the cut. */
     private static final int PART_LENGTH_MAX = 257;
 
-    private static final List<String> MEMBER_ACTIONS = List.of(
-            "0", "add", "add_learner", "promote", "remove", "update", "publish", "add_auto_promoted", "replace");
     private static final List<String> ALARMS = List.of("", "NOSPACE", "CORRUPT");
 
     private final Map<String, String> fields = new LinkedHashMap<>();
@@ -76,7 +74,7 @@ public final class AuditDetails {
             case MEMBER_CHANGE -> {
                 MemberChangeRequestDecoder change =
                         new MemberChangeRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
-                fields.put("action", named(MEMBER_ACTIONS, change.operation()));
+                action(change.operation(), change.operationRaw());
                 memberId(change.memberId());
                 parts("name", "peer_urls");
             }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.Version;
-import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.ApiError;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
@@ -17,6 +16,7 @@ import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberItemDecoder;
 import io.stele.transport.codec.MemberListReplyDecoder;
 import io.stele.transport.codec.MemberListRequestEncoder;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.ServerHelloDecoder;
@@ -175,12 +175,12 @@ public final class MemberConnection implements AutoCloseable {
 
     /** Adds a learner that the leader promotes once it has caught up. Needs the client port. */
     public void add(String peerUrls) throws IOException {
-        change(MemberRequests.ADD_AUTO_PROMOTED, 0, peerUrls);
+        change(MemberOperation.ADD_AUTO_PROMOTED, 0, peerUrls);
     }
 
     /** Needs the client port. */
     public void remove(long removedId) throws IOException {
-        change(MemberRequests.REMOVE, removedId, "");
+        change(MemberOperation.REMOVE, removedId, "");
     }
 
     @Override
@@ -188,12 +188,12 @@ public final class MemberConnection implements AutoCloseable {
         socket.close();
     }
 
-    private void change(int operation, long changedId, String peerUrls) throws IOException {
+    private void change(MemberOperation operation, long changedId, String peerUrls) throws IOException {
         MemberChangeRequestEncoder request = new MemberChangeRequestEncoder()
                 .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
                 .correlationId(++correlationId)
                 .memberId(changedId)
-                .operation((short) operation);
+                .operation(operation);
         request.name("").peerUrls(peerUrls).clientUrls("");
         call(request.limit(), MemberListReplyDecoder.TEMPLATE_ID);
     }

@@ -13,6 +13,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.record.TreeIds;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,7 +46,7 @@ class IndexClusterTest {
         first.start();
         cluster.until("caught up", () -> indexedCount(first) == KEY_COUNT);
 
-        assertEquals("ok", second.change(2, 0, "http://m4:2380"));
+        assertEquals("ok", second.change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         Member learner = cluster.join("m4", second.idOf("m4"));
         cluster.until("installed", () -> indexedCount(learner) == KEY_COUNT);
         assertTrue(learner.machine().installedIndex() > 0);

@@ -34,9 +34,9 @@ final class LeaderlessErrors {
     }
 
     private static ApiError ofMemberChange(Envelope request) {
-        MemberOperation operation = MemberOperation.get(new MemberChangeRequestDecoder()
+        MemberOperation operation = new MemberChangeRequestDecoder()
                 .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder())
-                .operation());
+                .operation();
         return switch (operation) {
             case ADD, ADD_LEARNER -> ApiError.UNHEALTHY;
             case PROMOTE -> ApiError.NO_LEADER;

@@ -1,6 +1,5 @@
 package io.stele.server.node.request;
 
-import io.stele.transport.codec.MemberOperation;
 import io.stele.consensus.Leadership;
 import io.stele.consensus.ProposeResult;
 import io.stele.consensus.Proposer;
@@ -24,6 +23,7 @@ import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberItemEncoder;
 import io.stele.transport.codec.MemberListReplyEncoder;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.MoveLeaderReplyEncoder;
@@ -125,9 +125,10 @@ public final class MemberRequests {
         request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
         long memberId = request.memberId();
         if (raft.leaderId() == 0
-                && request.operation() == UPDATE
+                && request.operation() == MemberOperation.UPDATE
                 && state.machine().members().member(memberId) != null) {
-            List<String> peerUrls = record(UPDATE, memberId, request).peerUrls();
+            List<String> peerUrls =
+                    record(MemberOperation.UPDATE, memberId, request).peerUrls();
             if (areUrls(peerUrls)) {
                 peers.onMoveRequested(memberId, peerUrls, nowNs);
             }
@@ -194,7 +195,9 @@ public final class MemberRequests {
     }
 
     private static boolean isAddition(MemberOperation operation) {
-        return operation == MemberOperation.ADD || operation == MemberOperation.ADD_LEARNER || operation == MemberOperation.ADD_AUTO_PROMOTED;
+        return operation == MemberOperation.ADD
+                || operation == MemberOperation.ADD_LEARNER
+                || operation == MemberOperation.ADD_AUTO_PROMOTED;
     }
 
     private static boolean isRemoval(MemberOperation operation) {
@@ -407,7 +410,7 @@ public final class MemberRequests {
         request.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .correlationId(0)
                 .memberId(0)
-                .operation((short) ADD_AUTO_PROMOTED);
+                .operation(MemberOperation.ADD_AUTO_PROMOTED);
         request.name("").peerUrls(peerUrls).clientUrls("");
         requests.submit(buffer, request.limit());
         return 1;

@@ -129,9 +129,13 @@ final class CorruptionCheckTest {
             }
             assertEquals("etcdserver: corrupt cluster", member.getNow("k", true), member.name);
         }
-        assertEquals("ok", cluster.leader().change(4, others.get(0).id(), ""));
+        assertEquals(
+                "ok",
+                cluster.leader().change(MemberOperation.REMOVE, others.get(0).id(), ""));
         cluster.rounds(1000);
-        assertEquals("ok", cluster.leader().change(4, others.get(1).id(), ""));
+        assertEquals(
+                "ok",
+                cluster.leader().change(MemberOperation.REMOVE, others.get(1).id(), ""));
         cluster.until("serves", () -> !leader.node.isClusterCorrupt());
         assertEquals("2", leader.getNow("k", false));
     }
@@ -204,7 +208,7 @@ final class CorruptionCheckTest {
         cluster.until("corrupt", () -> cluster.members.stream().allMatch(m -> m.node.isClusterCorrupt()));
         cluster.rounds(4000);
         for (Member other : others) {
-            assertEquals("ok", cluster.leader().change(4, other.id(), ""));
+            assertEquals("ok", cluster.leader().change(MemberOperation.REMOVE, other.id(), ""));
             cluster.rounds(500);
         }
         cluster.until("serves", () -> !leader.node.isClusterCorrupt());

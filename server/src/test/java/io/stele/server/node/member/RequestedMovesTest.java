@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.node.request.MemberRequests;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ final class RequestedMovesTest implements SimPeerFaults {
         List<Member> members = start(3, new Random(1));
         move(members.subList(0, 2));
 
-        members.get(2).change(MemberRequests.UPDATE, members.get(0).id(), "http://mistyped:2380");
+        members.get(2).change(MemberOperation.UPDATE, members.get(0).id(), "http://mistyped:2380");
         assertTrue(members.stream().noneMatch(Member::isLeader));
 
         assertEquals("ok", update(members.get(2), members.get(0)));
@@ -144,7 +144,7 @@ final class RequestedMovesTest implements SimPeerFaults {
     }
 
     private static String update(Member asked, Member moved) {
-        return asked.change(MemberRequests.UPDATE, moved.id(), url(moved));
+        return asked.change(MemberOperation.UPDATE, moved.id(), url(moved));
     }
 
     private static String url(Member member) {

@@ -13,6 +13,7 @@ import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.HashKvReplyDecoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -23,8 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Rules of membership and maintenance calls that etcd's clients rely on. */
 class MaintenanceRulesTest {
-    private static final int ADD_LEARNER = 2;
-    private static final int PROMOTE = 3;
 
     @AutoClose
     private final SimCluster cluster = new SimCluster(3);
@@ -40,18 +39,18 @@ class MaintenanceRulesTest {
     void shouldRefuseALearnerWhileAMemberIsDown() {
         cluster.follower().kill();
         cluster.rounds(100);
-        assertEquals(ApiError.UNHEALTHY.text(), leader.change(ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals(ApiError.UNHEALTHY.text(), leader.change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
     }
 
     @Test
     void shouldWaitForARunningLearnerButNotForAnAbsentOne() {
-        assertEquals("ok", leader.change(ADD_LEARNER, 0, "http://m4:2380"));
+        assertEquals("ok", leader.change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
         long id = leader.idOf("m4");
         long askedNs = cluster.nowNs;
-        assertEquals(ApiError.LEARNER_NOT_READY.text(), leader.change(PROMOTE, id, ""));
+        assertEquals(ApiError.LEARNER_NOT_READY.text(), leader.change(MemberOperation.PROMOTE, id, ""));
         assertTrue(cluster.nowNs - askedNs < TimeUnit.SECONDS.toNanos(1));
         cluster.join("m4", id).pauseFsync(TimeUnit.MILLISECONDS.toNanos(500));
-        assertEquals("ok", leader.change(PROMOTE, id, ""));
+        assertEquals("ok", leader.change(MemberOperation.PROMOTE, id, ""));
     }
 
     @Test
