@@ -73,7 +73,7 @@ final class ClusterPodCommands {
         void submit(PodSettings pod, RecoveryRequest.Kind kind, PrintWriter out) throws IOException {
             pod.volume().submit(check(pod, kind));
             out.println("accepted: " + pod.surveyor().roster().name(pod.self())
-                    + " now starts as the only member, and adds the other pods; follow its log");
+                    + " now starts as the only member, and adds the other pods, which need no command");
             out.flush();
         }
     }

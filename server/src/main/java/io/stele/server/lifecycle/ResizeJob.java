@@ -8,6 +8,7 @@ import io.stele.server.lifecycle.rules.ResizeRule.Action;
 import io.stele.server.lifecycle.rules.ResizeRule.Step;
 import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.Survey;
+import io.stele.transport.ApiError;
 import io.stele.transport.PrintableText;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.peer.PeerDialer;
@@ -108,12 +109,18 @@ public final class ResizeJob {
         } catch (IOException e) {
             String failure =
                     step.reason() + " through " + url + " failed: " + PrintableText.of(MemberConnection.describe(e));
-            if (e instanceof MemberConnection.RefusedException refused && CREDENTIAL_ERRORS.contains(refused.code())) {
+            if (e instanceof MemberConnection.RefusedException refused && isAboutCredentials(refused)) {
                 throw new IOException(
                         failure + "; it needs a user with the root role (with Helm: the values under 'admin')", e);
             }
             return failure;
         }
+    }
+
+    /** The user that is not found is the common name of a certificate. */
+    private static boolean isAboutCredentials(MemberConnection.RefusedException refusal) {
+        return CREDENTIAL_ERRORS.contains(refusal.code())
+                || ApiError.USER_NOT_FOUND.text().equals(refusal.getMessage());
     }
 
     /**
