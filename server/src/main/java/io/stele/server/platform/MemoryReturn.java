@@ -9,13 +9,16 @@ import java.util.concurrent.TimeUnit;
  * process never needs.
  *
  * <p>A collection pauses the member. So it happens only after a quiet interval, and only if the process has grown
- * since the last one: a member under a steady load is never paused.
+ * since the last one: a member under a steady load is not paused again. The start counts as the first burst.
  */
 public final class MemoryReturn {
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(20);
     static final long GROWTH_BYTES_MIN = 16L << 20;
 
-    /** An interval is quiet if the process has used less than a third of a core. */
+    /**
+     * An interval is quiet if the process has used or waited for less than a third of a core. On a host that is short
+     * of CPU time, a collection could take long enough to cause an election.
+     */
     static final int QUIET_SHARE = 3;
 
     /** Collecting more than the default heap limit could take as long as an election timeout. */
@@ -23,6 +26,7 @@ public final class MemoryReturn {
 
     /** The process, or a test's model of it. */
     interface Usage {
+        /** The time for which its threads have run, or waited to run. */
         long cpuNs();
 
         long residentBytes();
@@ -34,7 +38,7 @@ public final class MemoryReturn {
     private long intervalBeganNs;
     private long cpuNs;
     /** The least resident memory since the last return. */
-    private long floorBytes = Long.MAX_VALUE;
+    private long floorBytes;
 
     /** For a process that runs nothing but the server. */
     public MemoryReturn(long nowNs) {
@@ -76,13 +80,16 @@ public final class MemoryReturn {
     }
 
     private static final class ThisProcess implements Usage {
+        private long lastRunQueueNs;
+        private long waitedNs;
+
         @Override
         public long cpuNs() {
-            return ProcessHandle.current()
-                    .info()
-                    .totalCpuDuration()
-                    .orElse(Duration.ZERO)
-                    .toNanos();
+            long runQueueNs = ThreadScheduling.runQueueNs();
+            waitedNs += Math.max(0, runQueueNs - lastRunQueueNs); // the sum falls when a thread ends
+            lastRunQueueNs = runQueueNs;
+            Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+            return used.toNanos() + waitedNs;
         }
 
         @Override

@@ -91,6 +91,20 @@ public final class ThreadScheduling {
         makeBatch(CALLING_THREAD, LOW_PRIORITY_NICE);
     }
 
+    /** How long the live threads of this process have waited for a CPU; 0 if the kernel does not tell. */
+    static long runQueueNs() {
+        long sumNs = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
+            for (Path thread : threads) {
+                String[] fields = Files.readString(thread.resolve("schedstat")).split(" ", -1);
+                sumNs += fields.length > 2 ? Long.parseLong(fields[1]) : 0;
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.debug("cannot read the scheduler's statistics; a thread may have ended: {}", e.toString());
+        }
+        return sumNs;
+    }
+
     static List<Integer> compilerThreads() throws IOException {
         List<Integer> ids = new ArrayList<>();
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {

@@ -53,7 +53,6 @@ public final class WarmUp implements AutoCloseable {
     private boolean isLong;
     private boolean isOver;
     private volatile boolean isStopped;
-    private volatile boolean isClosed;
     private volatile Throwable failure;
 
     /** Call it before the node's threads start, with the client ports closed. {@code timeoutNs} may be 0. */
@@ -147,8 +146,8 @@ public final class WarmUp implements AutoCloseable {
             ThreadScheduling.lowerPriority(); // other members may be serving clients on the same CPUs
         }
         String outcome = sendLoad();
-        if (!isClosed) {
-            MemoryReturn.now(); // that of the scratch members
+        if (isLong && !isStopped) { // otherwise the cluster may need this member, and the pause waits for a quiet time
+            MemoryReturn.now();
         }
         if (failure != null) {
             LOG.warn("the warm-up failed, so the first requests will be slower: {}", failure.toString());
@@ -193,7 +192,6 @@ public final class WarmUp implements AutoCloseable {
     /** Waits until the scratch members have stopped and their data is deleted. */
     @Override
     public void close() {
-        isClosed = true;
         cutShort("the member is stopping");
         try {
             if (thread != null) {

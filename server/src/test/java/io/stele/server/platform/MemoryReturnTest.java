@@ -43,9 +43,11 @@ final class MemoryReturnTest {
     @Test
     void shouldNotCollectAgainForMemoryThatIsInUse() {
         Model process = new Model();
+        process.run(INTERVAL_SECONDS, 0.1, 0);
+        assertEquals(1, process.returnCount, "what the start has left");
         process.liveBytes += 200 << 20;
         process.run(100 * INTERVAL_SECONDS, 0.1, 0);
-        assertEquals(1, process.returnCount);
+        assertEquals(2, process.returnCount);
     }
 
     @Test
@@ -62,6 +64,12 @@ final class MemoryReturnTest {
         Arrays.fill(bytes, step, 2 * step, (byte) 0);
         assertArrayEquals(bytes, Files.readAllBytes(file));
         assertTrue(LinuxMemory.INSTANCE.anonymousBytes() > 1 << 20);
+    }
+
+    @Test
+    void shouldReadHowLongItsThreadsHaveWaited() {
+        assumeTrue(Files.exists(Path.of("/proc/thread-self/schedstat")), "needs the scheduler's statistics");
+        assertTrue(ThreadScheduling.runQueueNs() > 0);
     }
 
     private static final class Model implements MemoryReturn.Usage {
