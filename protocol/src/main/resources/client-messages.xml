@@ -38,7 +38,8 @@
         | <====  ErrorReply                       |   any request may get an ErrorReply
 
   RANGE: any number of frames of one correlationId. All but the last are flagged `partial`. The pairs of all of
-  them, in order, are the result, all at one revision. `count` and `more` are valid only in the last one.
+  them, in order, are the result, all at one revision. `count` and `more` are valid only in the last one, which
+  from release 0.5.0 on also has the last pair.
         | RangeRequest                                   ====> |
         | <====  RangeReply{partial, kvCount=n} KeyValue * n   |
         | <====  RangeReply{partial, kvCount=n} KeyValue * n   |
@@ -60,7 +61,7 @@
   each further frame starts with a Continuation, flagged `partial` but for the last:
         | <====  DeleteRangeReply{partial, kvCount=9} KeyValue * 4     |
         | <====  Continuation{partial}                KeyValue * 4     |
-        | <====  Continuation{}                       KeyValue * 1     |
+        | <====  Continuation{}                       KeyValue * 1     |   an ErrorReply instead ends it early: discard
 
   WATCH. Any number of watches share a connection, identified by their watchId. Once a WatchCreateRequest has its
   WatchCreatedReply, the server pushes its events: pushed messages carry correlationId 0 and are flagged `partial`.
@@ -115,7 +116,7 @@
       | IndexListRequest                               ====> |
       | <====  IndexReply{indexCount=n} IndexItem * n        |   by name; a long reply
       | SelectRequest                                  ====> |
-      | <====  RangeReply ...                                |   as for a RangeRequest, in key order
+      | <====  RangeReply ...                                |   as for a RangeRequest, in key order; the last may be empty
       | SelectWatchRequest                             ====> |
       | <====  WatchCreatedReply ...                         |   as for a WatchCreateRequest, with the same watch IDs
 
@@ -340,6 +341,7 @@
             <choice name="notApplied" description="ErrorReply: had no effect and never will; safe to retry">4</choice>
             <choice name="learner" description="StatusReply: the member is a learner">5</choice>
             <choice name="applied" description="ErrorReply: was applied once; only its reply is lost">6</choice>
+            <choice name="outline" description="Between members only: the frame is the reply's outline; see ReplyOutline">7</choice>
         </set>
     </types>
 

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's peer protocol, version 4. This file is its specification.
+  Stele's peer protocol, version 5. This file is its specification.
 
   BYTES. Over Aeron, all integers little endian. The frame header (checksum, cluster, sender, receiver, boot ID) is
   drawn in PeerFrameDescriptor; a frame holds one message of this schema, and for an append its entries after it:
@@ -69,7 +69,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.peer.codec"
                    id="7380"
-                   version="4"
+                   version="5"
                    semanticVersion="0.1"
                    description="Stele's peer protocol"
                    byteOrder="littleEndian">
@@ -116,6 +116,7 @@
         <field name="term" id="2" type="int64" description="The term in which the sender believes the receiver to lead"/>
         <field name="bootId" id="4" type="int64" description="The sender's boot ID"/>
         <field name="hasPrincipal" id="5" type="uint8" sinceVersion="4" description="1: the frame ends with a principal, see PrincipalEntry; feature level 2"/>
+        <field name="expandsOutlines" id="6" type="uint8" sinceVersion="5" description="1: a long reply may be sent as its outline, which the sender expands from its own history"/>
         <data name="frame" id="3" type="varBytes" description="The request, as the client has sent it"/>
     </sbe:message>
 

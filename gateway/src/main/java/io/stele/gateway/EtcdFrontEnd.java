@@ -69,7 +69,7 @@ public final class EtcdFrontEnd implements FrontEnd {
 
     @Override
     public synchronized void start(FrontEndContext context) {
-        GatewayThreads started = new GatewayThreads(context.link().ioHandlers());
+        GatewayThreads started = new GatewayThreads(context.link());
         threads = started;
         started.start();
         opening = CompletableFuture.supplyAsync(

@@ -9,6 +9,7 @@ import io.stele.gateway.grpc.GrpcServer;
 import io.stele.gateway.http.HttpServer;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.node.RevisionBudget;
 import io.stele.gateway.port.GatewayThreads;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialBudget;
@@ -28,9 +29,10 @@ import io.stele.gateway.service.MaintenanceService;
 import io.stele.gateway.service.PasswordHashing;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
+import io.stele.transport.LimitLog;
+import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEndContext;
-import io.stele.transport.platform.DirectMemory;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -38,14 +40,6 @@ import java.util.function.Consumer;
 final class Gateway implements AutoCloseable {
     /** Accepted beyond the request limit, so that a slightly longer request gets etcd's own error. */
     private static final int MESSAGE_SLACK_BYTES = 512 * 1024;
-
-    /** Budget for partly received requests, over all connections. */
-    private static final long PARTIAL_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
-
-    /** Budget for responses that clients have not read yet, over all connections. */
-    private static final long UNREAD_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
-    /** Each thread's minimum share, because a transaction's response can reach 20 MB. */
-    private static final long UNREAD_BYTES_MIN = 16 * 1024 * 1024;
 
     /** Open calls and their headers may take the heap limit divided by this. */
     private static final int HEADER_HEAP_SHARE = 4;
@@ -58,11 +52,14 @@ final class Gateway implements AutoCloseable {
     private final GrpcServer grpc;
     private final HttpServer http;
     private final PasswordHashing hashing;
+    private final LimitLog limits;
+    private final RevisionBudget revisions;
+    private final UnreadBudget unread;
 
     private final FastThreadLocal<NodeCalls> calls = new FastThreadLocal<>() {
         @Override
         protected NodeCalls initialValue() {
-            return new NodeCalls(context, threads.current(), threads.executorCount());
+            return new NodeCalls(context, threads.current(), revisions, limits);
         }
     };
 
@@ -78,14 +75,9 @@ final class Gateway implements AutoCloseable {
         protected PartialBudget initialValue() {
             // Base64 in JSON takes four bytes for every three.
             int lengthMax = context.requestBytesMax() / 3 * 4 + MESSAGE_SLACK_BYTES;
-            return new PartialBudget(PARTIAL_BYTES_MAX / threads.executorCount(), lengthMax, System::nanoTime);
-        }
-    };
-
-    private final FastThreadLocal<UnreadBudget> unread = new FastThreadLocal<>() {
-        @Override
-        protected UnreadBudget initialValue() {
-            return new UnreadBudget(Math.max(UNREAD_BYTES_MIN, UNREAD_BYTES_MAX / threads.executorCount()));
+            MemoryBudget.Account account = context.link().memory().account(MemoryBudget.Use.PARTIAL_REQUESTS);
+            return new PartialBudget(
+                    account, account.shareBytes(), threads.executorCount(), lengthMax, limits, System::nanoTime);
         }
     };
 
@@ -100,7 +92,14 @@ final class Gateway implements AutoCloseable {
         this.context = context;
         this.threads = threads;
         methods = new MethodTable(context.settings().measuresCalls());
-        hashing = new PasswordHashing(context.settings().bcryptCost());
+        limits = methods.limits();
+        MemoryBudget memory = context.link().memory();
+        // The streams that wait behind the oldest hold up to one and a half of this budget.
+        revisions = new RevisionBudget(memory.account(MemoryBudget.Use.WATCH_REVISIONS), memory.shareBytes() * 2 / 3);
+        long unreadBytesMax = Math.max(memory.shareBytes(), context.requestBytesMax());
+        unread = new UnreadBudget(memory.account(MemoryBudget.Use.UNREAD_RESPONSES), unreadBytesMax, limits);
+
+        hashing = new PasswordHashing(context.settings().bcryptCost(), limits);
         LeaderGate gate = new LeaderGate(calls::get, monitors::get);
         methods.addAll(gate.guard(new KvService(calls::get).methods()));
         methods.addAll(gate.guard(new LeaseService(calls::get).methods()));
@@ -129,7 +128,7 @@ final class Gateway implements AutoCloseable {
         PartialRequests requests = partial.get().open(channel);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 requests,
-                unread.get().open(channel),
+                unread.open(channel),
                 headers.get().of(channel),
                 calls.get().gate(requests));
         Consumer<Channel> handlers = stream -> http.serveStream(
@@ -144,11 +143,11 @@ final class Gateway implements AutoCloseable {
     }
 
     void adoptHttp(Channel channel, ByteBuf received) {
-        http.serve(channel, partial.get().open(channel), unread.get().open(channel), received);
+        http.serve(channel, partial.get().open(channel), unread.open(channel), received);
     }
 
     void adoptMetrics(Channel channel, ByteBuf received) {
-        http.serveMetrics(channel, partial.get().open(channel), unread.get().open(channel), received);
+        http.serveMetrics(channel, partial.get().open(channel), unread.open(channel), received);
     }
 
     @Override

@@ -4,36 +4,38 @@
  * <ul>
  *   <li>One method table serves gRPC and JSON. Range, put and watch responses are encoded directly, without message
  *       objects ({@code RangeWriter}).
- *   <li>JSON is printed from the protobuf bytes as fast as the client reads ({@code JsonPrinter}, {@code PacedOutput}),
- *       so a long response has gRPC's limits. A watch response is one HTTP chunk, because some clients parse each chunk
- *       on its own.
+ *   <li>JSON is printed from the protobuf bytes as fast as the client reads ({@code JsonPrinter}, {@code PacedOutput}).
+ *       A watch response is one HTTP chunk, because some clients parse each chunk on its own.
  *   <li>Malformed input gets an error response and no stack trace, so a client cannot fill the log ({@code AbuseTest}).
- *   <li>{@code hasleader} metadata costs one status request per call. Open streams share one check per election timeout
- *       and end after three without a leader ({@code LeaderMonitor}). The node itself ends such watches.
+ *   <li>{@code hasleader} metadata costs one status request per call. Open streams share one check, and end after three
+ *       election timeouts, and at least 3 s, without a leader ({@code LeaderMonitor}). The node itself ends such
+ *       watches.
  *   <li>A WebSocket is one call, with text messages of up to 64 KiB. {@code --cors} applies to WebSockets too, since
  *       browsers do not enforce it there.
  * </ul>
  *
  * <h2>Memory budgets, and what happens beyond them</h2>
  *
+ * <p>A share is that of the member's {@code MemoryBudget}, and all threads have it in common.
+ *
  * <ul>
- *   <li>Ranges and watch revisions being assembled ({@code AssemblyBudget}, {@code WatchFlow}): 128 MB; events that
- *       several streams hold count once. Only the oldest continues. Any may start, so short lists do not wait. After 20
- *       s the others stop waiting for a slow reader. At three times the budget all slow readers but the oldest are
- *       disconnected, so that one finishes.
- *   <li>Unread responses ({@code UnreadBudget}): 64 MB, an eighth per connection. Read responses are dropped and
- *       requested again later, unless the client is seen reading. A connection that reads nothing for 10 s while others
- *       wait is closed; during a long list, after 15 s in any case. At three times the budget the largest holder is
- *       closed.
- *   <li>Shared watch events and their encodings ({@code SharedPool}): 64 MB. Long events wait. A stream that holds some
- *       and takes no response for 5 s is disconnected.
- *   <li>Partly received requests ({@code PartialBudget}): 64 MB. Over HTTP/1.1 only the 16 oldest are read; requests
- *       that arrive whole are not delayed. A connection that sends under 16 KB in 30 s is closed, as is one that grows
- *       past twice the budget. Unauthenticated connections may hold half of it; then the oldest of them is closed.
+ *   <li>Unread responses ({@code UnreadBudget}): One share, an eighth per connection. A long response waits for its
+ *       next window ({@code PacedReply}). Short reads are dropped and requested again later, unless the client is seen
+ *       reading. A connection that reads nothing for 10 s while others wait is closed. At three shares the largest
+ *       holder is closed.
+ *   <li>Watch revisions being assembled ({@code RevisionBudget}, {@code WatchFlow}): Two thirds of a share; events that
+ *       several streams hold count once. Only the oldest continues. Any may start. After 20 s the others stop waiting
+ *       for a slow reader, and one that reads nothing for 15 s is disconnected. At three times the budget all slow
+ *       readers but the oldest are disconnected, so that one finishes.
+ *   <li>Shared watch events and their encodings ({@code SharedPool}): One share. Long events wait. A stream that holds
+ *       some and takes no response for 5 s is disconnected.
+ *   <li>Partly received requests ({@code PartialBudget}): One share. Over HTTP/1.1 only the oldest few are read;
+ *       requests that arrive whole are not delayed. A connection that sends under 16 KB in 30 s is closed, as is one
+ *       that grows past two shares. Unauthenticated connections may hold half a share; then the oldest is closed.
  *   <li>Open gRPC calls, the requests of paused streams, the decoded size of requests that a call keeps, and gRPC and
  *       HTTP headers with their tokens ({@code HeaderBudget}): A quarter of the heap: about 25,000 calls by default.
  *       The connection that holds the most is closed, unauthenticated ones first.
- *   <li>Requests waiting for the node, with their tokens: 128 MB. Refused. The node stops admitting at 64 MB of
+ *   <li>Requests waiting for the node, with their tokens: Two shares. Refused. The node stops admitting at 64 MB of
  *       uncommitted proposals.
  *   <li>Unanswered requests on a stream: 1,000. The stream is not read.
  * </ul>

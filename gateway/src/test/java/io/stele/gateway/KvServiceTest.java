@@ -11,12 +11,10 @@ import static io.stele.gateway.Rpc.range;
 import static io.stele.gateway.Rpc.requireLeader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
@@ -34,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,9 +157,9 @@ class KvServiceTest {
         }
     }
 
-    /** All short calls of a thread share a connection to the node, so one failed response must not end the others. */
+    /** The calls of a thread share a connection to the node, so a long response must not hold up the others. */
     @Test
-    void shouldServeOthersWhileAnAnswerIsTooLong() throws Exception {
+    void shouldServeOthersDuringALongResponse() throws Exception {
         ByteString value = ByteString.copyFrom(new byte[1_000_000]);
         for (int i = 0; i < 30; i++) {
             kv.put(put("long/" + i, value));
@@ -173,11 +170,10 @@ class KvServiceTest {
         while (!deleted.isDone()) {
             kv.put(put("short", "1"));
         }
-        Status failure = Status.fromThrowable(assertThrows(ExecutionException.class, deleted::get));
-        assertEquals(Status.Code.RESOURCE_EXHAUSTED, failure.getCode());
-        assertEquals("stele: the reply is too long; read the keys in ranges (limit: 20 MiB)", failure.getDescription());
+        assertEquals(30, deleted.get().getPrevKvsCount());
+        assertEquals(value, deleted.get().getPrevKvs(29).getValue());
         RangeRequest rest = range("long/", "long0").build();
-        assertEquals(0, kv.range(rest).getCount(), "what was done stays done");
+        assertEquals(0, kv.range(rest).getCount());
     }
 
     /** The client interleaves the puts, so together they exceed what the node admits at once. */

@@ -11,6 +11,8 @@ import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.Operations;
+import io.stele.machine.kv.OutlinedReply;
+import io.stele.machine.kv.RangeScan;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.Txn;
 import io.stele.machine.kv.YieldHook;
@@ -46,6 +48,7 @@ final class Commands {
     private final AlarmRules alarmRules;
     private final Operations operations;
     private final Txn txn;
+    private final RangeScan txnScan;
     private final TokenTable tokens;
     private final Compactor compactor;
     private final PrincipalEntry principals = new PrincipalEntry();
@@ -54,6 +57,9 @@ final class Commands {
     private final CloseSessionRequestDecoder closeSession = new CloseSessionRequestDecoder();
     /** Holds a reply that a session must store when no client waits on this member. */
     private final ReplyEncoder unsent = new ReplyEncoder();
+
+    /** Holds what a session stores in place of a very long reply. */
+    private final ReplyEncoder lost = new ReplyEncoder();
 
     private YieldHook yieldHook = YieldHook.NONE;
 
@@ -73,6 +79,7 @@ final class Commands {
         alarmRules = state.alarmRules;
         operations = state.operations;
         txn = state.txn;
+        txnScan = state.txnScan;
         tokens = state.tokens;
         compactor = state.compactor;
     }
@@ -131,7 +138,7 @@ final class Commands {
     private void applyCommand(
             RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
         if (reply != null) {
-            reply.lengthMax(limits.replyLengthMax());
+            reply.wholeLength(limits.wholeReplyLength());
         }
         space.begin();
         // A denial is not remembered by the session: the client retries the same sequence with a new token.
@@ -163,10 +170,10 @@ final class Commands {
                 if (reply == null) { // all members remember the reply
                     answer = unsent;
                     answer.reset();
-                    answer.lengthMax(limits.replyLengthMax());
                 }
+                answer.wholeLength(Math.max(limits.wholeReplyLength(), SessionTable.REPLY_LENGTH_MAX + 1));
                 execute(type, principal, logIndex, term, length, answer);
-                sessions.remember(logIndex, answer);
+                sessions.remember(logIndex, answer.isCut() ? storedInPlaceOf(answer) : answer);
             }
             case REPEATED -> {
                 if (reply != null) {
@@ -176,6 +183,17 @@ final class Commands {
             case OVERTAKEN -> request.fail(ApiError.SEQUENCE_OVERTAKEN, correlationId, reply);
             case UNKNOWN_SESSION -> request.fail(ApiError.SESSION_NOT_FOUND, correlationId, reply);
         }
+    }
+
+    /** A cut reply is too long to be kept. See {@link MachineLimits#sessionReplyLength(int)} for the very long ones. */
+    private ReplyEncoder storedInPlaceOf(ReplyEncoder cut) {
+        try (var whole = new OutlinedReply(space, txnScan, cut.outline(), limits.scanRowsPerSlice(), () -> {})) {
+            if (!whole.exceeds(limits.sessionReplyLength(), lost, yieldHook)) {
+                return cut;
+            }
+        }
+        lost.replyLost(0, space.revision());
+        return lost;
     }
 
     private void execute(

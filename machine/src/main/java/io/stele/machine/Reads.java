@@ -9,6 +9,8 @@ import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.OutlinedReply;
+import io.stele.machine.kv.PageCounts;
 import io.stele.machine.kv.RangeQuery;
 import io.stele.machine.kv.RangeScan;
 import io.stele.machine.kv.ReplyEncoder;
@@ -21,8 +23,11 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.request.RequestType;
 import io.stele.storage.page.Fetch;
+import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -45,6 +50,9 @@ public final class Reads {
     private final AuthTable authTable;
     private final SystemOperations systemOperations;
     private final SortBudget sortBudget;
+    private final PageCounts pageCounts;
+    private final PageStore store;
+    private final List<HistoryHold> holds = new ArrayList<>();
     private final List<RangeScan> openScans = new ArrayList<>();
     private final List<RangeScan> spareScans = new ArrayList<>();
     private final Consumer<RangeScan> takeBack = this::release;
@@ -68,11 +76,14 @@ public final class Reads {
         systemOperations = state.systemOperations;
         sortBudget = new SortBudget(limits.sortedRowsMax());
         txn = state.txn;
-        probed = new RangeScan(space, limits, sortBudget);
+        store = state.store;
+        pageCounts = new PageCounts(space);
+        probed = new RangeScan(space, limits, sortBudget, pageCounts);
     }
 
     /**
      * Answers a read. If the reply holds only the first slice, returns the continuation, which the caller must close.
+     * If the reply is {@linkplain ReplyEncoder#isCut cut}, the caller has to {@link #expand} it.
      */
     public SlicedRead read(DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
         return read(Principal.ANONYMOUS, buffer, offset, length, sliceBytes, reply);
@@ -83,7 +94,7 @@ public final class Reads {
             Principal principal, DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
         sequence.wrap(buffer, offset, length);
         sequence.next();
-        reply.lengthMax(limits.replyLengthMax());
+        reply.wholeLength(limits.wholeReplyLength());
         switch (RequestType.of(sequence.templateId())) {
             case RANGE -> {
                 return readRange(sliceBytes, reply);
@@ -113,7 +124,7 @@ public final class Reads {
     public int readTimeToLive(DirectBuffer buffer, int offset, int length, long secondsLeft, ReplyEncoder reply) {
         sequence.wrap(buffer, offset, length);
         sequence.next();
-        reply.lengthMax(limits.replyLengthMax());
+        reply.wholeLength(limits.wholeReplyLength());
         return leaseOperations.readTimeToLive(sequence, secondsLeft, reply);
     }
 
@@ -143,6 +154,47 @@ public final class Reads {
         }
     }
 
+    /**
+     * Opens the reply that an {@linkplain ReplyEncoder#outline outline} stands for, without reading any of it yet. The
+     * state must have reached the reply's revision. Returns null if the history that it needs is gone.
+     */
+    public SlicedRead expand(DirectBuffer outline) {
+        if (RequestFrame.templateId(outline, 0) == LeaseTimeToLiveReplyDecoder.TEMPLATE_ID) {
+            return leaseOperations.readKeys(outline, store, limits.scanRowsPerSlice());
+        }
+        long oldest = OutlinedReply.oldestRevision(outline);
+        if (oldest < space.historyBegin()) {
+            return null;
+        }
+        RangeScan scan = new RangeScan(space, limits, sortBudget, null);
+        return new OutlinedReply(space, scan, outline, limits.scanRowsPerSlice(), hold(oldest)::release);
+    }
+
+    /** Keeps all history that is readable now, and so all that the reply to a later write can need. */
+    public HistoryHold holdHistory() {
+        return hold(space.compactRevision());
+    }
+
+    private HistoryHold hold(long revision) {
+        if (holds.isEmpty() || holds.get(holds.size() - 1).revision != revision) {
+            holds.removeIf(unused -> unused.holderCount == 0);
+            holds.add(new HistoryHold(revision));
+        }
+        HistoryHold hold = holds.get(holds.size() - 1);
+        hold.holderCount++;
+        return hold;
+    }
+
+    /** The memory of the rows that unfinished reads have collected to sort them. */
+    public long sortedBytes() {
+        return sortBudget.takenBytes();
+    }
+
+    /** Whether a read has failed for too many rows to sort since the last call. */
+    public boolean takeSortRefusal() {
+        return sortBudget.takeRefusal();
+    }
+
     /** Creates a reader of past changes. */
     public HistoryReader history() {
         return new HistoryReader(space);
@@ -160,7 +212,7 @@ public final class Reads {
             return null;
         }
         RangeScan scan = spareScans.isEmpty()
-                ? new RangeScan(space, limits, sortBudget)
+                ? new RangeScan(space, limits, sortBudget, pageCounts)
                 : spareScans.remove(spareScans.size() - 1);
         scan.query().wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         scan.onClose(takeBack);
@@ -206,7 +258,7 @@ public final class Reads {
                     record.version,
                     query.omitsLease() ? 0 : record.lease);
         } else if (wanted) {
-            reply.keyValue(space.content(record.modRevision, record.modSubRevision, content), record.modRevision);
+            space.writePair(record.modRevision, record.modSubRevision, reply);
         }
         reply.endRange(at, wanted ? 1 : 0, found ? 1 : 0, false, false);
     }
@@ -223,6 +275,9 @@ public final class Reads {
         long oldest = Math.min(historyHold.getAsLong(), indexes.queries().oldestRevision());
         for (int i = 0; i < openScans.size(); i++) {
             oldest = Math.min(oldest, openScans.get(i).revision());
+        }
+        for (int i = 0; i < holds.size(); i++) {
+            oldest = holds.get(i).holderCount == 0 ? oldest : Math.min(oldest, holds.get(i).revision);
         }
         return oldest;
     }

@@ -46,6 +46,7 @@ final class StateParts {
     final KeySpace space;
     final Indexes indexes;
     final Operations operations;
+    final RangeScan txnScan;
     final Txn txn;
     final Compactor compactor;
 
@@ -75,7 +76,8 @@ final class StateParts {
         leaseOperations = new LeaseOperations(leases, space, operations, counts);
         // A transaction's reply is stored, so it must not depend on other reads on this member.
         SortBudget txnSortBudget = new SortBudget(limits.sortedRowsMax());
-        txn = new Txn(space, leases, operations, new RangeScan(space, limits, txnSortBudget));
+        txnScan = new RangeScan(space, limits, txnSortBudget, null);
+        txn = new Txn(space, leases, operations, txnScan);
         compactor = new Compactor(space, metadata);
     }
 }

@@ -9,6 +9,7 @@ import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.model.Frames;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
@@ -86,7 +87,7 @@ public final class MachineFixture implements AutoCloseable {
         }
         encoder.reset();
         SlicedRead scan = machine.reads().read(requests.buffer(), 0, length, Integer.MAX_VALUE, encoder);
-        return finish(scan, Integer.MAX_VALUE);
+        return encoder.isCut() ? wholeReply() : finish(scan, Integer.MAX_VALUE);
     }
 
     /** Applies the request without validation, as a follower does. */
@@ -129,6 +130,13 @@ public final class MachineFixture implements AutoCloseable {
         admin(AuthRequests.level(FeatureLevel.VALUE_EXTENTS));
         checkpoint();
         return this;
+    }
+
+    /** Applies the request and leaves its reply, which may be cut, in {@link #encoder}. */
+    void applyWithoutExpanding(Request request) {
+        int length = requests.encode(request, ++correlationId);
+        encoder.reset();
+        machine.apply(machine.appliedIndex() + 1, TERM, StateMachine.COMMAND, requests.buffer(), 0, length, encoder);
     }
 
     public void applyUnheard(Request request) {
@@ -256,7 +264,22 @@ public final class MachineFixture implements AutoCloseable {
     private Reply apply(int length) {
         encoder.reset();
         machine.apply(machine.appliedIndex() + 1, TERM, StateMachine.COMMAND, requests.buffer(), 0, length, encoder);
-        return decodeReply();
+        return wholeReply();
+    }
+
+    /** The reply in {@link #encoder}, expanded in slices if it is cut. */
+    private Reply wholeReply() {
+        if (!encoder.isCut()) {
+            return decodeReply();
+        }
+        Frames frames = new Frames();
+        try (SlicedRead read = machine.reads().expand(encoder.outline())) {
+            while (!read.isDone()) {
+                next(read, limits.wholeReplyLength());
+                frames.add(encoder);
+            }
+        }
+        return frames.reply();
     }
 
     private void open() {

@@ -299,19 +299,6 @@ class TxnSemanticsTest {
         assertTrue(fixture.ask(nested) instanceof Reply.Txn);
     }
 
-    @Test
-    void shouldReplaceAReplyThatGrowsTooLong() {
-        MachineLimits limits = new MachineLimits().replyLengthMax(10_000);
-        try (MachineFixture small = new MachineFixture(limits)) {
-            small.ask(Request.put("a", "v".repeat(6000)));
-            Reply reply = small.ask(
-                    Request.txn(Request.put("b", "1"), Request.get("a"), Request.txn(), Request.range("a", "c")));
-            assertEquals(8, ((Reply.Refusal) reply).code());
-            assertEquals("1", small.get("b").value(), "the changes stay applied");
-            small.check();
-        }
-    }
-
     private Reply ask(Request.Operation... operations) {
         return fixture.ask(Request.txn(operations));
     }

@@ -91,6 +91,7 @@ public enum ApiError {
             "downgrade is not supported; to keep a rollback possible, upgrade with --feature-level-max"),
     INDEX_FORMAT_UNKNOWN(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid index definition: unknown format"),
     /** This one and the following are sent with a detail that names the cause. */
+    RESPONSE_ABORTED(ErrorCode.UNAVAILABLE, "stele: ", "the response was aborted"),
     SELECTOR_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid label selector"),
     INDEX_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid index definition"),
     INDEX_EXISTS(ErrorCode.ALREADY_EXISTS, "stele: ", "index already exists"),
@@ -136,6 +137,7 @@ public enum ApiError {
     /** Whether the request may have been applied, or may still be. */
     public boolean leavesOutcomeOpen() {
         return this == TIMEOUT
+                || this == RESPONSE_ABORTED
                 || this == TIMEOUT_LEADER_LOST
                 || this == TIMEOUT_CONNECTION_LOST
                 || this == TIMEOUT_LEADER_TRANSFER;

@@ -191,4 +191,9 @@ public final class MessageSequence {
     private static int uint16(DirectBuffer buffer, int offset) {
         return buffer.getShort(offset, LITTLE_ENDIAN) & 0xFFFF;
     }
+
+    /** Where the frame ends. */
+    public int limit() {
+        return limit;
+    }
 }

@@ -88,6 +88,17 @@ public final class ReplySplitter {
         return ReplyFlagsDecoder.partial(buffer.getByte(flagsOffset(offset)));
     }
 
+    /** Whether a frame from the leader is the outline of a reply, and not the reply. */
+    public static boolean isOutline(DirectBuffer buffer, int offset) {
+        return ReplyFlagsDecoder.outline(buffer.getByte(flagsOffset(offset)));
+    }
+
+    /** Sets what {@link #isOutline} returns. */
+    public static void outline(MutableDirectBuffer buffer, int offset, boolean value) {
+        int index = flagsOffset(offset);
+        buffer.putByte(index, ReplyFlagsEncoder.outline(buffer.getByte(index), value));
+    }
+
     private static void partial(MutableDirectBuffer buffer, int offset, boolean value) {
         int index = flagsOffset(offset);
         buffer.putByte(index, ReplyFlagsEncoder.partial(buffer.getByte(index), value));

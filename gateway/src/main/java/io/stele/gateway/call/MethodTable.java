@@ -1,5 +1,6 @@
 package io.stele.gateway.call;
 
+import io.stele.transport.LimitLog;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,10 +9,14 @@ import java.util.Map;
 
 /** All methods and their counters, by full name. */
 public final class MethodTable {
+    private static final System.Logger LIMIT_LOG = System.getLogger(LimitLog.class.getName());
+
     private final Map<String, Method<?, ?>> methods = new HashMap<>();
     private final Map<String, CallCounts> counts = new LinkedHashMap<>();
     private final Traffic traffic = new Traffic();
     private final ClientVersions versions = new ClientVersions();
+    private final LimitLog limits =
+            new LimitLog(line -> LIMIT_LOG.log(System.Logger.Level.WARNING, line), System::nanoTime);
     private final boolean measures;
 
     /** {@code measures}: whether call durations are recorded. */
@@ -33,6 +38,11 @@ public final class MethodTable {
 
     public ClientVersions versions() {
         return versions;
+    }
+
+    /** The log of the limits that calls meet in the gateway. */
+    public LimitLog limits() {
+        return limits;
     }
 
     public Traffic traffic() {

@@ -3,6 +3,7 @@ package io.stele.gateway.call;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
 
 /**
@@ -13,8 +14,18 @@ public interface ResponseSink<R> {
     /** Sends one message. A unary call sends exactly one. */
     void send(R message);
 
+    /**
+     * Begins the only message of a unary call, whose bytes follow in {@link #sendPart}. Returns false, and sends
+     * nothing, if the protocol has no message of this length.
+     */
+    boolean begin(long length);
+
+    /** Takes ownership of the next bytes of that message. They end between two fields, at any depth. */
+    void sendPart(WireMessage part);
+
     void end();
 
+    /** Within a message, a protocol that cannot send an error there closes its connection or resets its stream. */
     void fail(Status status);
 
     /** Fails the call from outside its handler. The handler sees a cancellation and stops its work. */
@@ -48,7 +59,7 @@ public interface ResponseSink<R> {
         end();
     }
 
-    /** The memory reservation that covers a unary response until the client has read it. */
+    /** The memory reservation that covers a response until the client has read it. */
     UnreadResponses.Reservation reservation();
 
     /** The method keeps nothing of the request any more, so its decoded size no longer counts against the client. */

@@ -239,11 +239,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             return;
         }
         int length = WireMessage.lengthOf(message);
-        countSent(length);
-        if (!hasSentHeaders) {
-            hasSentHeaders = true;
-            connection.writeHeaders(stream, GrpcHeaders.RESPONSE, false);
-        }
+        beginMessage(length);
         boolean isCopied = length <= COPIED_LENGTH_MAX || !(message instanceof WireMessage);
         try {
             ByteBuf first =
@@ -260,6 +256,32 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             WireMessage.release(message);
         }
         resumeLater();
+    }
+
+    @Override
+    public boolean begin(long length) {
+        if (length > Integer.MAX_VALUE) {
+            return false;
+        }
+        if (!isOver) {
+            beginMessage((int) length);
+            ByteBuf prefix = connection.channel().alloc().directBuffer(MessageDecoder.PREFIX_LENGTH);
+            write(prefix.writeByte(0).writeInt((int) length));
+        }
+        return true;
+    }
+
+    @Override
+    public void sendPart(WireMessage part) {
+        part.takePieces(this::write);
+    }
+
+    private void beginMessage(int length) {
+        countSent(length);
+        if (!hasSentHeaders) {
+            hasSentHeaders = true;
+            connection.writeHeaders(stream, GrpcHeaders.RESPONSE, false);
+        }
     }
 
     private void write(ByteBuf bytes) {

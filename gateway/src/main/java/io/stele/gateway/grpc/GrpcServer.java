@@ -62,7 +62,7 @@ public final class GrpcServer implements AutoCloseable {
         this.settings = settings;
         routes = new Routes(methods);
         traffic = methods.traffic();
-        messages = new MessageDecoder(messageLengthMax, traffic);
+        messages = new MessageDecoder(messageLengthMax, traffic, methods.limits());
         connections = new DefaultChannelGroup(notifier, true);
     }
 

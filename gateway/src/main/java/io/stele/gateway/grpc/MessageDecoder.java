@@ -9,6 +9,8 @@ import io.netty.buffer.ByteBufInputStream;
 import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Traffic;
 import io.stele.gateway.port.CallerGate;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -32,8 +34,10 @@ final class MessageDecoder {
 
     private final int lengthMax;
     private final Traffic traffic;
+    private final LimitLog limits;
 
-    MessageDecoder(int lengthMax, Traffic traffic) {
+    MessageDecoder(int lengthMax, Traffic traffic, LimitLog limits) {
+        this.limits = limits;
         this.lengthMax = lengthMax;
         this.traffic = traffic;
     }
@@ -72,6 +76,7 @@ final class MessageDecoder {
         int flag = bytes.getUnsignedByte(bytes.readerIndex());
         long length = frameLength(bytes) - PREFIX_LENGTH;
         if (length > lengthMax) {
+            limits.onReached(Limit.REQUEST_LENGTH);
             throw failure(
                     Status.RESOURCE_EXHAUSTED,
                     "grpc: received message larger than max (" + length + " vs. " + lengthMax + ")");
@@ -92,6 +97,7 @@ final class MessageDecoder {
                     ? 0
                     : DecodedSize.countElements(CodedInputStream.newInstance(plain), route.descriptor());
             if (elementCount > DecodedSize.ELEMENTS_MAX) {
+                limits.onReached(Limit.REQUEST_ELEMENTS);
                 throw DecodedSize.refusal(route.descriptor()).asException();
             }
             boolean isAliased =
@@ -116,6 +122,7 @@ final class MessageDecoder {
     private byte[] decompress(ByteBuf body) throws StatusException {
         byte[] message = inflate(body, lengthMax);
         if (message == null) {
+            limits.onReached(Limit.REQUEST_LENGTH);
             throw failure(
                     Status.RESOURCE_EXHAUSTED,
                     "grpc: received message after decompression larger than max " + lengthMax);

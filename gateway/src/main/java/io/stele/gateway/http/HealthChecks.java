@@ -225,7 +225,7 @@ final class HealthChecks {
             }
 
             @Override
-            public void onRangePart(MessageSequence part) {
+            public void onPart(MessageSequence part) {
                 // only the final reply matters
             }
 

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.stele.gateway.port.UnreadResponses;
 
 /**
  * One HTTP request.
@@ -12,10 +13,16 @@ import io.netty.handler.codec.http.QueryStringDecoder;
  * @param request valid only while the call is being opened
  * @param uri the decoded path and query
  * @param keepAlive whether the connection stays open after the response
+ * @param reservation the memory of the response until the client has read it
  * @param onDone to be run once the response is written
  */
 public record HttpCall(
-        Channel channel, FullHttpRequest request, QueryStringDecoder uri, boolean keepAlive, Runnable onDone) {
+        Channel channel,
+        FullHttpRequest request,
+        QueryStringDecoder uri,
+        boolean keepAlive,
+        UnreadResponses.Reservation reservation,
+        Runnable onDone) {
 
     /** Sends a complete response and ends the call. */
     void reply(HttpResponseStatus status, String type, String body) {

@@ -24,6 +24,7 @@ import io.stele.gateway.call.Requests;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.transport.Limit;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,7 +42,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /** The WebSocket message limit. Longer values need plain HTTP requests, which are metered as they arrive. */
     private static final int SOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
-    /** One connection's accounts in the memory budgets of its thread. */
+    /** One connection's accounts in the memory budgets. */
     record Budgets(PartialRequests partial, UnreadResponses unread, HeaderBudget.Account heap, HeldInput held) {}
 
     private final MethodTable methods;
@@ -154,7 +155,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             HttpReplies.send(channel, keepAlive, HttpResponseStatus.OK, HttpReplies.NOTHING, "");
             return;
         }
-        HttpCall call = new HttpCall(channel, request, uri, keepAlive, () -> done(channel));
+        HttpCall call = new HttpCall(channel, request, uri, keepAlive, reservation, () -> done(channel));
         for (HttpSite site : sites) {
             if (!onlyMetrics && path.startsWith(site.root())) {
                 startSiteCall(refusal == null ? site.open(call) : site.refuse(call, refusal));
@@ -244,6 +245,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         try {
             parsed = Json.requests(method, request.content());
         } catch (InvalidProtocolBufferException e) {
+            if (e instanceof Json.TooManyValuesException) {
+                methods.limits().onReached(Limit.REQUEST_ELEMENTS);
+            }
             sink.refuse(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
             return;
         }

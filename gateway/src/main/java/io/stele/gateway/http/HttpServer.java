@@ -108,7 +108,7 @@ public final class HttpServer {
             Channel channel, PartialRequests bodies, HttpHandler.Budgets budgets, boolean onlyMetrics) {
         HostAndOriginFilter originFilter = new HostAndOriginFilter(access);
         channel.pipeline()
-                .addLast(new OversizedBodies(bodyLengthMax))
+                .addLast(new OversizedBodies(bodyLengthMax, methods.limits()))
                 .addLast(new GatedBodies(budgets.held(), calls.get()))
                 .addLast(new MeteredAggregator(bodyLengthMax, bodies))
                 .addLast(originFilter)

@@ -35,6 +35,15 @@ final class Json {
     /** The requests of a text, and the heap that they take. */
     record Parsed<Q>(List<Q> requests, long size) {}
 
+    /** A text has more than {@link #VALUES_MAX} values. */
+    static final class TooManyValuesException extends InvalidProtocolBufferException {
+        private static final long serialVersionUID = 1;
+
+        TooManyValuesException(String message) {
+            super(message);
+        }
+    }
+
     private Json() {}
 
     /** Whether a response should be printed only as fast as the client reads it. */
@@ -47,6 +56,11 @@ final class Json {
         return response instanceof Message message
                 ? new JsonPrinter(message.getDescriptorForType(), WireMessage.of(message))
                 : new JsonPrinter(Prototypes.response(method).getDescriptorForType(), (WireMessage) response);
+    }
+
+    /** A printer for a response of this length, which it gets in parts. */
+    static JsonPrinter printer(Method<?, ?> method, long length) {
+        return new JsonPrinter(Prototypes.response(method).getDescriptorForType(), length);
     }
 
     /** Prints a whole response between two strings. Takes ownership of the response; the caller owns the result. */
@@ -96,7 +110,7 @@ final class Json {
         while (values.hasNext() && !(isOne && texts.size() == 1)) {
             texts.add(values.nextValue());
             if (values.count() > VALUES_MAX) {
-                throw new InvalidProtocolBufferException(
+                throw new TooManyValuesException(
                         DecodedSize.refusal(Prototypes.request(method).getDescriptorForType())
                                 .getDescription());
             }

@@ -20,6 +20,7 @@ import io.stele.gateway.call.Method;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
 import java.util.concurrent.Future;
@@ -42,6 +43,9 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     private JsonRequests<?> requests;
     private Runnable releaseCharge = () -> {};
     private boolean keepsRequest = true;
+    /** Null unless the response is sent in parts. */
+    private JsonPrinter printer;
+
     private boolean hasBegun;
     private boolean hasOpenBody;
     private boolean isOver;
@@ -123,13 +127,28 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
             line(Json.text("{\"result\":", method, message, "}\n"));
             resume();
         } else if (Json.isLong(message)) {
-            reservation.holdList();
             openBody();
             output.add(Json.printer(method, message), this::content);
         } else {
             hasBegun = true;
             ByteBuf text = Json.text("", method, message, "").toBuffer();
             HttpReplies.send(channel, keepAlive, HttpReplies.response(HttpResponseStatus.OK, HttpReplies.JSON, text));
+        }
+    }
+
+    @Override
+    public boolean begin(long length) {
+        printer = Json.printer(method, length);
+        return true;
+    }
+
+    @Override
+    public void sendPart(WireMessage part) {
+        if (isOver) {
+            part.close();
+        } else {
+            openBody();
+            output.add(printer.add(part), this::content);
         }
     }
 
@@ -225,6 +244,11 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
             return;
         }
         over(status.getCode());
+        if (printer != null) { // the client must not take a part for the whole
+            output.clear();
+            channel.close();
+            return;
+        }
         String body = isWrapped ? "{\"error\":" + call.failure(status) + "}\n" : call.failure(status);
         if (!hasBegun) {
             HttpReplies.send(channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, body);

@@ -7,12 +7,17 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
 
 /** Names the limit in Netty's response to an oversized request, which has no body. */
 final class OversizedBodies extends ChannelOutboundHandlerAdapter {
     private final int bodyLengthMax;
 
-    OversizedBodies(int bodyLengthMax) {
+    private final LimitLog limits;
+
+    OversizedBodies(int bodyLengthMax, LimitLog limits) {
+        this.limits = limits;
         this.bodyLengthMax = bodyLengthMax;
     }
 
@@ -22,6 +27,7 @@ final class OversizedBodies extends ChannelOutboundHandlerAdapter {
         if (message instanceof FullHttpResponse bare
                 && bare.status().equals(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)
                 && !bare.content().isReadable()) {
+            limits.onReached(Limit.REQUEST_LENGTH);
             String text = Json.failure(Status.RESOURCE_EXHAUSTED.withDescription(
                     "stele: request body exceeds " + bodyLengthMax + " bytes; see --max-request-bytes"));
             FullHttpResponse named = HttpReplies.response(context.channel(), bare.status(), HttpReplies.JSON, text);

@@ -7,7 +7,6 @@ import io.stele.gateway.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Writes one call's JSON texts in order, a piece at a time and only while the channel is writable. Neither the printer
@@ -41,25 +40,28 @@ final class PacedOutput {
 
     /** Takes ownership of the text, which is not empty. */
     void add(WireMessage text, Framing framing) {
-        add(() -> text.take(PIECE_LENGTH), () -> text.length() > 0, text::close, framing);
-    }
-
-    /** Takes ownership of the printer. */
-    void add(JsonPrinter printer, Framing framing) {
-        add(printer::next, printer::hasNext, printer::close, framing);
-    }
-
-    private void add(Supplier<ByteBuf> next, BooleanSupplier hasNext, Runnable release, Framing framing) {
-        boolean[] hasBegun = {false};
+        int length = text.length();
         BooleanSupplier write = () -> {
-            ByteBuf piece = next.get();
-            boolean isFirst = !hasBegun[0];
-            boolean isLast = !hasNext.getAsBoolean();
-            hasBegun[0] = true;
-            framing.write(piece, isFirst, isLast);
-            return isLast;
+            boolean isFirst = text.length() == length;
+            ByteBuf piece = text.take(PIECE_LENGTH);
+            framing.write(piece, isFirst, text.length() == 0);
+            return text.length() == 0;
         };
-        steps.add(new Step(write, release));
+        steps.add(new Step(write, text::close));
+        resume();
+    }
+
+    /** Writes what the printer can print from the bytes that it has, and takes ownership of those. */
+    void add(JsonPrinter printer, Framing framing) {
+        BooleanSupplier write = () -> {
+            if (printer.hasNext()) {
+                boolean isFirst = !printer.hasBegun();
+                ByteBuf piece = printer.next();
+                framing.write(piece, isFirst, printer.isComplete());
+            }
+            return !printer.hasNext();
+        };
+        steps.add(new Step(write, printer::close));
         resume();
     }
 

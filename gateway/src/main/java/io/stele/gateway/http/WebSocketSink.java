@@ -19,6 +19,7 @@ import io.stele.gateway.call.Requests;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
 
@@ -37,6 +38,9 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
     private final boolean isStream;
     private final PacedOutput output;
     private Requests<Q> requests;
+    /** Null unless the response is sent in parts. */
+    private JsonPrinter printer;
+
     private boolean isOver;
     private Runnable onReady;
     private Runnable onCancel = () -> {};
@@ -139,12 +143,26 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
         if (isStream) {
             output.add(Json.text("{\"result\":", method, message, "}"), this::frame);
         } else if (Json.isLong(message)) {
-            reservation.holdList();
             output.add(Json.printer(method, message), this::frame);
         } else {
             output.add(Json.text("", method, message, ""), this::frame);
         }
         updateReading();
+    }
+
+    @Override
+    public boolean begin(long length) {
+        printer = Json.printer(method, length);
+        return true;
+    }
+
+    @Override
+    public void sendPart(WireMessage part) {
+        if (isOver) {
+            part.close();
+        } else {
+            output.add(printer.add(part), this::frame);
+        }
     }
 
     @Override
@@ -175,7 +193,12 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     @Override
     public void fail(Status status) {
-        if (!isOver) {
+        if (!isOver && printer != null) { // no other message can begin within this one
+            output.clear();
+            isOver = true;
+            call.onEnd(status.getCode());
+            channel.close();
+        } else if (!isOver) {
             String text = call.failure(status);
             output.add(WireMessage.json(isStream ? "{\"error\":" + text + '}' : text), this::frame);
             close(status.getCode());

@@ -6,58 +6,64 @@ import io.netty.channel.EventLoop;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
+import io.stele.transport.LimitLog;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalHandler;
+import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.codec.Access;
 import io.stele.transport.codec.StatusReplyDecoder;
 import io.stele.transport.frontend.FrontEndContext;
-import io.stele.transport.platform.DirectMemory;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** One gateway thread's access to the node: a shared connection, a request writer and a reply reader. */
 public final class NodeCalls {
-    /** Budget for assembling long responses, over all threads. */
-    private static final long ASSEMBLED_BYTES_MAX = DirectMemory.budget(128 * 1024 * 1024);
-
-    /** Budget for requests that wait because the node's queue is full, over all threads. */
-    private static final int WAITING_BYTES_MAX = (int) DirectMemory.budget(128 * 1024 * 1024);
+    /** Waiting requests may take this many shares of the memory budget. */
+    private static final int WAITING_SHARES = 2;
 
     private final FrontEndContext context;
     private final EventLoop eventLoop;
     private final NodeConnection connection;
-    private final AssemblyBudget budget;
+    private final RevisionBudget revisions;
+    private final LimitLog limits;
     private final WaitingBudget waiting;
     private final RequestWriter writer = new RequestWriter();
     private final ReplyReader reader;
 
-    /** {@code threadCount}: the number of threads that share the two budgets. */
-    public NodeCalls(FrontEndContext context, EventLoop eventLoop, int threadCount) {
+    /** All threads share {@code revisions} and {@code limits}. */
+    public NodeCalls(FrontEndContext context, EventLoop eventLoop, RevisionBudget revisions, LimitLog limits) {
         this.context = context;
         this.eventLoop = eventLoop;
-        budget = new AssemblyBudget(ASSEMBLED_BYTES_MAX / threadCount);
-        waiting = new WaitingBudget(WAITING_BYTES_MAX / threadCount);
-        connection = new NodeConnection(context.link(), eventLoop, waiting);
+        this.revisions = revisions;
+        this.limits = limits;
+        MemoryBudget.Account account = context.link().memory().account(MemoryBudget.Use.WAITING_REQUESTS);
+        waiting =
+                new WaitingBudget(account, WAITING_SHARES * Math.max(account.shareBytes(), context.requestBytesMax()));
+        connection = new NodeConnection(context.link(), eventLoop, waiting, limits);
         reader = new ReplyReader(context.clusterId(), context.memberId());
     }
 
-    /** A connection for one long call, so that it can be paused without delaying others. The caller closes it. */
-    public NodeConnection openDedicatedConnection() {
-        return new NodeConnection(context.link(), eventLoop, waiting);
-    }
-
-    /** A dedicated connection that also receives pushed messages, such as watch events. */
+    /** A connection for one watch stream, which receives its events and can be paused. The caller closes it. */
     public NodeConnection openDedicatedConnection(LocalHandler pushes) {
-        return new NodeConnection(context.link(), eventLoop, waiting, pushes);
+        return new NodeConnection(context.link(), eventLoop, waiting, limits, pushes);
     }
 
     public boolean areClientPortsOpen() {
         return context.link().areClientPortsOpen();
     }
 
-    public AssemblyBudget budget() {
-        return budget;
+    public RevisionBudget revisions() {
+        return revisions;
+    }
+
+    /** The longest revision that a watch can get. */
+    public long revisionBytesMax() {
+        return context.link().memory().revisionBytesMax();
+    }
+
+    public LimitLog limits() {
+        return limits;
     }
 
     /** The thread that owns this object. */
@@ -65,7 +71,7 @@ public final class NodeCalls {
         return eventLoop;
     }
 
-    /** The connection that all short calls share. */
+    /** The connection that all calls but watches share. */
     public NodeConnection connection() {
         return connection;
     }

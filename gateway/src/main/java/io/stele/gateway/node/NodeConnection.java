@@ -8,6 +8,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
@@ -16,6 +18,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalConnection;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.client.LocalLink;
+import io.stele.transport.client.ReplyPace;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.codec.CancelRequestEncoder;
 import io.stele.transport.codec.ContinuationDecoder;
@@ -49,12 +52,6 @@ public final class NodeConnection implements LocalHandler {
     /** etcd's clients retry a watch only on UNAVAILABLE. */
     private static final Status BUSY_FOR_WATCHES = Status.UNAVAILABLE.withDescription(BUSY.getDescription());
 
-    /** The longest reply that is assembled here. The node limits transaction replies, but not lease replies. */
-    private static final int PARTS_LENGTH_MAX = 48 * 1024 * 1024;
-
-    private static final Status TOO_LONG =
-            Status.RESOURCE_EXHAUSTED.withDescription("stele: response exceeds the limit of 48 MiB");
-
     private static final Status NOT_TAKEN =
             Status.INTERNAL.withDescription("stele: internal error while building the response; see the server log");
 
@@ -77,6 +74,7 @@ public final class NodeConnection implements LocalHandler {
     private final LocalHandler pushes;
     private final EventLoop eventLoop;
     private final WaitingBudget budget;
+    private final LimitLog limits;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final MessageSequence sequence = new MessageSequence();
@@ -92,7 +90,12 @@ public final class NodeConnection implements LocalHandler {
     private static final class Pending {
         final Caller caller;
         final ReplyHandler handler;
-        /** The frames received so far, if the reply has several. */
+        final ReplyPace pace;
+
+        /**
+         * The frames so far of a reply that was built in one piece: a list of users or members, the reply of a leader
+         * before 0.5.0, or that of one of the gateway's own short transactions.
+         */
         MutableDirectBuffer parts;
 
         int partsLength;
@@ -100,15 +103,17 @@ public final class NodeConnection implements LocalHandler {
         Pending(Caller caller, ReplyHandler handler) {
             this.caller = caller;
             this.handler = handler;
+            pace = handler.pace();
         }
     }
 
-    NodeConnection(LocalLink link, EventLoop eventLoop, WaitingBudget budget) {
-        this(link, eventLoop, budget, NO_PUSHES);
+    NodeConnection(LocalLink link, EventLoop eventLoop, WaitingBudget budget, LimitLog limits) {
+        this(link, eventLoop, budget, limits, NO_PUSHES);
     }
 
     /** {@code pushes} receives unsolicited messages, such as watch events, and is told when the connection closes. */
-    NodeConnection(LocalLink link, EventLoop eventLoop, WaitingBudget budget, LocalHandler pushes) {
+    NodeConnection(LocalLink link, EventLoop eventLoop, WaitingBudget budget, LimitLog limits, LocalHandler pushes) {
+        this.limits = limits;
         this.pushes = pushes;
         this.link = link;
         this.eventLoop = eventLoop;
@@ -135,20 +140,27 @@ public final class NodeConnection implements LocalHandler {
             return 0;
         }
         if (length + last.size() > link.frameLengthMax()) {
+            limits.onReached(Limit.REQUEST_LENGTH);
             handler.onFailure(Statuses.of(ApiError.REQUEST_TOO_LARGE));
             return 0;
         }
         long correlationId = nextCorrelationId++;
         buffer.putLong(CORRELATION_OFFSET, correlationId, LITTLE_ENDIAN);
         DirectBuffer tail = viewOf(last);
+        Pending call = new Pending(caller, handler);
+        if (call.pace != null) {
+            connection.pace(correlationId, call.pace);
+        }
         if (!waiting.isEmpty()
                 || connection.send(caller, buffer, 0, length, tail, this::sendWaiting) != SendResult.QUEUED) {
             if (!hold(caller, buffer, length, tail)) {
-                handler.onFailure(Statuses.of(ApiError.TOO_MANY_REQUESTS));
+                connection.unpace(correlationId);
+                limits.onReached(Limit.GATEWAY_QUEUE);
+                handler.onFailure(BUSY);
                 return 0;
             }
         }
-        pending.put(correlationId, new Pending(caller, handler));
+        pending.put(correlationId, call);
         connection.flush();
         return correlationId;
     }
@@ -159,12 +171,14 @@ public final class NodeConnection implements LocalHandler {
             return null;
         }
         if (pushes != NO_PUSHES && !link.hasCapacityForLongLived()) {
+            limits.onReached(Limit.WATCH_STREAMS);
             return TOO_MANY_WATCHES;
         }
         connection = link.connect(eventLoop, this);
         if (connection != null) {
             return null;
         }
+        limits.onReached(Limit.GATEWAY_QUEUE);
         return pushes == NO_PUSHES ? BUSY : BUSY_FOR_WATCHES;
     }
 
@@ -201,10 +215,18 @@ public final class NodeConnection implements LocalHandler {
         connection.flush();
     }
 
-    /** Drops the reply to this request. With {@code range}, also tells the node to stop sending further frames. */
-    public void forget(long correlationId, boolean range) {
+    /** Lets the node send this many more bytes of a paced reply. */
+    void allow(ReplyPace pace, long bytes) {
+        connection.allow(pace, bytes);
+    }
+
+    /** Drops the reply to this request. With {@code isRead}, also tells the node not to begin it. */
+    public void forget(long correlationId, boolean isRead) {
         Pending call = pending.remove(correlationId);
-        if (call == null || !range || connection.isClosed()) {
+        if (call != null && call.pace != null) {
+            connection.cancel(call.pace);
+        }
+        if (call == null || !isRead || connection.isClosed()) {
             return;
         }
         CancelRequestEncoder cancel = new CancelRequestEncoder()
@@ -270,11 +292,14 @@ public final class NodeConnection implements LocalHandler {
             return;
         }
         Pending call = pending.get(correlationId);
+        boolean partial = ReplySplitter.isPartial(buffer, offset);
+        if (!partial && (call == null || call.pace != null)) {
+            connection.unpace(correlationId);
+        }
         if (call == null) {
             return;
         }
         int templateId = RequestFrame.templateId(buffer, offset);
-        boolean partial = ReplySplitter.isPartial(buffer, offset);
         if (!partial) {
             pending.remove(correlationId);
         }
@@ -300,29 +325,27 @@ public final class NodeConnection implements LocalHandler {
                     Status.fromCodeValue(error.code().value()).withDescription(error.text()),
                     error.revision(),
                     error.raftTerm());
-        } else if (templateId == RangeReplyDecoder.TEMPLATE_ID || templateId == SnapshotReplyDecoder.TEMPLATE_ID) {
+        } else if (templateId == RangeReplyDecoder.TEMPLATE_ID
+                || templateId == SnapshotReplyDecoder.TEMPLATE_ID
+                || (call.pace != null && call.pace.lengths() != null)) {
             sequence.wrap(buffer, offset, length).next();
             if (partial) {
-                call.handler.onRangePart(sequence);
+                call.handler.onPart(sequence);
             } else {
                 call.handler.onReply(sequence);
             }
         } else {
-            onPart(call, buffer, offset, length, partial);
+            join(call, buffer, offset, length, partial);
         }
     }
 
-    private void onPart(Pending call, DirectBuffer buffer, int offset, int length, boolean partial) {
+    private void join(Pending call, DirectBuffer buffer, int offset, int length, boolean partial) {
         if (call.parts == null && !partial) {
             sequence.wrap(buffer, offset, length).next();
             call.handler.onReply(sequence);
             return;
         }
-        if (call.partsLength + length > PARTS_LENGTH_MAX) {
-            forget(ReplySplitter.correlationId(buffer, offset), true);
-            call.handler.onFailure(TOO_LONG);
-            return;
-        }
+
         int skipped = 0;
         if (call.parts == null) {
             call.parts = new ExpandableDirectByteBuffer(length);

@@ -2,6 +2,7 @@ package io.stele.gateway.node;
 
 import io.grpc.Status;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.ReplyPace;
 
 /** Receives the result of one request to the node: a reply or a failure, once, on the requesting thread. */
 public interface ReplyHandler {
@@ -15,8 +16,16 @@ public interface ReplyHandler {
         onFailure(status);
     }
 
-    /** A frame of a long range other than the last. Other replies are assembled before {@link #onReply}. */
-    default void onRangePart(MessageSequence part) {
-        throw new IllegalStateException("no range was asked for");
+    /**
+     * A frame other than the last, of a range, a snapshot or a reply whose lengths were announced. The frames of any
+     * other reply are joined before {@link #onReply}.
+     */
+    default void onPart(MessageSequence part) {
+        throw new IllegalStateException("no long reply was asked for");
+    }
+
+    /** The flow control for the reply to the request that is being sent; null if the reply is known to be short. */
+    default ReplyPace pace() {
+        return null;
     }
 }

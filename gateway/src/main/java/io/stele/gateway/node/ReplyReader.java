@@ -10,6 +10,7 @@ import io.stele.gateway.etcdserverpb.ResponseOp;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.gateway.wire.PutWriter;
+import io.stele.gateway.wire.RangeWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplyDecoder;
@@ -61,9 +62,15 @@ public final class ReplyReader extends ReplyDecoder<ResponseOp, KeyValue> {
         return operation(reply, DeleteRangeReplyDecoder.TEMPLATE_ID).getResponseDeleteRange();
     }
 
-    /** A short range that fits one frame. */
+    /** One frame of a range. */
     public RangeResponse range(MessageSequence reply) {
         return operation(reply, RangeReplyDecoder.TEMPLATE_ID).getResponseRange();
+    }
+
+    /** One frame of a range, encoded directly. */
+    public WireMessage encodedRange(MessageSequence reply) {
+        expect(reply, RangeReplyDecoder.TEMPLATE_ID);
+        return RangeWriter.write(clusterId, memberId, reply);
     }
 
     /** A guarded update, which Kubernetes sends most, is encoded directly. */

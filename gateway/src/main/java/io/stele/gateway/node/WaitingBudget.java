@@ -1,26 +1,29 @@
 package io.stele.gateway.node;
 
-/** Limits the memory of requests that wait for the node's queue, over one thread's connections. Not thread-safe. */
-final class WaitingBudget {
-    private final int bytesMax;
-    private int bytes;
+import io.stele.transport.client.MemoryBudget;
 
-    WaitingBudget(int bytesMax) {
+/** Limits the memory of requests that wait for the node's queue, over all threads. */
+final class WaitingBudget {
+    private final MemoryBudget.Account account;
+    private final long bytesMax;
+
+    WaitingBudget(MemoryBudget.Account account, long bytesMax) {
+        this.account = account;
         this.bytesMax = bytesMax;
     }
 
     /** Charges a waiting request. Returns false if it does not fit. */
     boolean hold(int length) {
-        if (length > bytesMax - bytes) {
+        if (account.add(length) > bytesMax || account.isOverdrawn()) {
+            release(length);
             return false;
         }
-        bytes += length;
         return true;
     }
 
     /** Releases the charge of a request that no longer waits. */
     void release(int length) {
-        bytes -= length;
-        assert bytes >= 0;
+        long left = account.add(-length);
+        assert left >= 0;
     }
 }

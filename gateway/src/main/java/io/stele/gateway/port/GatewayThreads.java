@@ -3,23 +3,21 @@ package io.stele.gateway.port;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.stele.transport.client.LocalLink;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /** The gateway's event loops. Connections move here from the client port, so that protobuf never delays the node. */
 @SuppressWarnings("FutureReturnValueIgnored") // a listener handles the result of each move
 public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
-    public GatewayThreads(IoHandlerFactory handlers) {
-        super(count(), new DefaultThreadFactory("stele-etcd", true), handlers);
-    }
-
-    private static int count() {
-        int cores = Runtime.getRuntime().availableProcessors();
-        return cores <= 4 ? 1 : Math.min(8, cores / 4);
+    public GatewayThreads(LocalLink link) {
+        super(
+                link.memory().gatewayThreadCount(Runtime.getRuntime().availableProcessors()),
+                new DefaultThreadFactory("stele-etcd", true),
+                link.ioHandlers());
     }
 
     /** Starts the threads that are not running yet. Throws {@link OutOfMemoryError} at the host's thread limit. */

@@ -3,6 +3,9 @@ package io.stele.gateway.port;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
+import io.stele.transport.client.MemoryBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the memory of partly received requests, over one thread's connections. Not thread-safe.
+ * Limits the memory of partly received requests, over one thread's connections. Not thread-safe. Each thread paces its
+ * connections by its part of the member's budget, but closes one only if the member as a whole is far beyond it.
  *
  * <p>Within the budget, all connections are read. Beyond it, only the oldest few holders are read, and connections that
  * hold nothing: a request that arrives in one read is not delayed. No connection waits forever, because one that is
@@ -33,6 +37,9 @@ public final class PartialBudget {
     static final long STALL_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private final MemoryBudget.Account account;
+    private final LimitLog limits;
+    private final long memberBytesMax;
     private final long bytesMax;
     private final int readMax;
     private final LongSupplier clockNs;
@@ -47,9 +54,18 @@ public final class PartialBudget {
     private Future<?> sweeping;
 
     /** {@code requestBytesMax}: the longest request; {@code clockNs}: a monotonic clock. */
-    public PartialBudget(long bytesMax, long requestBytesMax, LongSupplier clockNs) {
-        this.bytesMax = Math.max(bytesMax, requestBytesMax);
-        readMax = (int) Math.max(1, Math.min(READ_MAX, this.bytesMax / requestBytesMax));
+    public PartialBudget(
+            MemoryBudget.Account account,
+            long memberBytesMax,
+            int threadCount,
+            long requestBytesMax,
+            LimitLog limits,
+            LongSupplier clockNs) {
+        this.account = account;
+        this.limits = limits;
+        this.memberBytesMax = Math.max(memberBytesMax, requestBytesMax);
+        bytesMax = Math.max(memberBytesMax / threadCount, requestBytesMax);
+        readMax = (int) Math.max(1, Math.min(READ_MAX, bytesMax / requestBytesMax));
         this.clockNs = clockNs;
     }
 
@@ -71,6 +87,7 @@ public final class PartialBudget {
     void grown(PartialRequests requests, long length) {
         boolean wasFull = bytes > bytesMax;
         bytes += length;
+        account.add(length);
         if (holders.add(requests)) {
             sweepLater(requests.eventLoop());
         }
@@ -82,9 +99,10 @@ public final class PartialBudget {
                 oldest.close();
             }
         }
-        if (bytes > ABORT_FACTOR * bytesMax) {
+        if (bytes > bytesMax && (account.bytes() > ABORT_FACTOR * memberBytesMax || account.isOverdrawn())) {
+            limits.onReached(Limit.MEMORY);
             requests.close();
-        } else if (bytes > CLOSE_FACTOR * bytesMax) {
+        } else if (bytes > bytesMax && account.bytes() > CLOSE_FACTOR * memberBytesMax) {
             requests.goAway();
         }
         if (bytes > bytesMax) {
@@ -99,6 +117,7 @@ public final class PartialBudget {
     void shrunk(PartialRequests requests, long length) {
         boolean wasFull = bytes > bytesMax;
         bytes -= length;
+        account.add(-length);
         assert bytes >= 0;
         countUnauthenticated(requests);
         boolean hasLeft = requests.held() == 0 && holders.remove(requests);

@@ -2,9 +2,9 @@ package io.stele.gateway.service;
 
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.ResponseSink;
-import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.node.IndexMessages;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.node.ReplyReader;
 import io.stele.gateway.stelepb.IndexCreateRequest;
 import io.stele.gateway.stelepb.IndexDropRequest;
 import io.stele.gateway.stelepb.IndexListRequest;
@@ -50,12 +50,9 @@ public final class IndexService {
     }
 
     private void select(SelectRequest request, ResponseSink<WireMessage> sink) {
-        RangeRequest extent = RangeRequest.newBuilder()
-                .setRangeEnd(request.getRangeEnd())
-                .setLimit(request.getLimit())
-                .setCountOnly(request.getCountOnly())
-                .build();
-        new RangeCall(calls.get(), sink).start(extent, out -> IndexMessages.select(out, request));
+        NodeCalls node = calls.get();
+        new UnaryCall(node, sink, ReplyReader::encodedRange)
+                .read(false, () -> IndexMessages.select(node.writer(), request));
     }
 
     private void watch(SelectWatchRequest request, ResponseSink<WireMessage> sink) {

@@ -5,7 +5,6 @@ import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.CompactionResponse;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
-import io.stele.gateway.etcdserverpb.DeleteRangeResponse;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
@@ -17,6 +16,7 @@ import io.stele.gateway.node.Statuses;
 import io.stele.gateway.wire.WireMarshaller;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -33,13 +33,16 @@ public final class KvService {
                 Method.of(WireMarshaller.of(KVGrpc.getRangeMethod()), this::range),
                 Method.of(WireMarshaller.of(KVGrpc.getRangeStreamMethod()), this::rangeStream),
                 Method.borrowing(WireMarshaller.of(KVGrpc.getPutMethod()), this::put),
-                Method.of(KVGrpc.getDeleteRangeMethod(), this::deleteRange),
+                Method.of(WireMarshaller.of(KVGrpc.getDeleteRangeMethod()), this::deleteRange),
                 Method.borrowing(WireMarshaller.of(KVGrpc.getTxnMethod()), this::txn),
                 Method.of(KVGrpc.getCompactMethod(), this::compact));
     }
 
     private void range(RangeRequest request, ResponseSink<WireMessage> answer) {
-        new RangeCall(calls.get(), answer).start(request);
+        NodeCalls node = calls.get();
+        boolean isShort = request.getRangeEnd().isEmpty() || request.getCountOnly() || request.getLimit() == 1;
+        new UnaryCall(node, answer, ReplyReader::encodedRange)
+                .read(isShort, () -> node.writer().range(request));
     }
 
     private void rangeStream(RangeRequest request, ResponseSink<WireMessage> answer) {
@@ -58,9 +61,10 @@ public final class KvService {
         node.ask(node.writer().putHead(request), request.getValue(), answer, ReplyReader::put);
     }
 
-    private void deleteRange(DeleteRangeRequest request, ResponseSink<DeleteRangeResponse> answer) {
+    private void deleteRange(DeleteRangeRequest request, ResponseSink<WireMessage> answer) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().deleteRange(request), answer, ReplyReader::deleteRange);
+        new UnaryCall(node, answer, (reader, reply) -> WireMessage.of(reader.deleteRange(reply)))
+                .send(node.writer().deleteRange(request));
     }
 
     /** Must not keep the request: see {@link Method#borrowing}. */
@@ -68,11 +72,10 @@ public final class KvService {
         NodeCalls node = calls.get();
         RequestWriter written = node.writer().txn(request);
         if (written == null) {
+            node.limits().onReached(Limit.TXN_NESTING);
             answer.fail(Statuses.of(ApiError.TOO_MANY_OPERATIONS));
-        } else if (TxnRanges.covers(request)) {
-            new TxnRanges(node, answer, request).start(written);
         } else {
-            node.ask(written, answer, ReplyReader::encodedTxn);
+            new UnaryCall(node, answer, ReplyReader::encodedTxn).send(written);
         }
     }
 

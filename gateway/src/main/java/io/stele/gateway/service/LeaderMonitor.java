@@ -11,22 +11,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Ends streams that require a leader once the member has known none for three election timeouts. Each thread has one,
- * which polls the node once per election timeout while it has any streams.
+ * Ends streams that require a leader once the member has known none for three election timeouts, and at least
+ * 3 s as with etcd's defaults. Each thread has one,
+ * which polls the node three times in that period while it has any streams.
  */
 public final class LeaderMonitor {
-    private static final int MISSES_MAX = 3;
+    /** The first miss begins the period. */
+    private static final int MISSES_MAX = 4;
+
+    private static final int INTERVAL_MS_MIN = 1000;
     private static final Status NO_LEADER = Statuses.of(ApiError.NO_LEADER);
 
     private final NodeCalls node;
-    private final int electionTimeoutMs;
+    private final int intervalMs;
     private final List<ResponseSink<?>> streams = new ArrayList<>();
     private int misses;
     private boolean isScheduled;
 
     public LeaderMonitor(NodeCalls node, int electionTimeoutMs) {
         this.node = node;
-        this.electionTimeoutMs = electionTimeoutMs;
+        intervalMs = Math.max(INTERVAL_MS_MIN, electionTimeoutMs);
     }
 
     /** Monitors a stream until it ends. */
@@ -38,7 +42,7 @@ public final class LeaderMonitor {
     private void schedule() {
         if (!isScheduled) {
             isScheduled = true;
-            var unused = node.eventLoop().schedule(this::poll, electionTimeoutMs, TimeUnit.MILLISECONDS);
+            var unused = node.eventLoop().schedule(this::poll, intervalMs, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -10,14 +10,14 @@ import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveRequest;
 import io.stele.gateway.etcdserverpb.LeaseKeepAliveResponse;
 import io.stele.gateway.etcdserverpb.LeaseLeasesRequest;
-import io.stele.gateway.etcdserverpb.LeaseLeasesResponse;
 import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
 import io.stele.gateway.etcdserverpb.LeaseRevokeResponse;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveRequest;
-import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
 import io.stele.gateway.node.LeaseReader;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
+import io.stele.gateway.wire.WireMarshaller;
+import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.MessageSequence;
 import java.util.List;
 import java.util.function.Supplier;
@@ -38,8 +38,8 @@ public final class LeaseService {
                 Method.of(LeaseGrpc.getLeaseGrantMethod(), this::grant),
                 Method.of(LeaseGrpc.getLeaseRevokeMethod(), this::revoke),
                 Method.streaming(LeaseGrpc.getLeaseKeepAliveMethod(), KeepAlives::new),
-                Method.of(LeaseGrpc.getLeaseTimeToLiveMethod(), this::timeToLive),
-                Method.of(LeaseGrpc.getLeaseLeasesMethod(), this::leases));
+                Method.of(WireMarshaller.of(LeaseGrpc.getLeaseTimeToLiveMethod()), this::timeToLive),
+                Method.of(WireMarshaller.of(LeaseGrpc.getLeaseLeasesMethod()), this::leases));
     }
 
     private void grant(LeaseGrantRequest request, ResponseSink<LeaseGrantResponse> sink) {
@@ -52,14 +52,16 @@ public final class LeaseService {
         node.ask(node.writer().leaseRevoke(request.getID()), sink, LeaseReader::revoke);
     }
 
-    private void timeToLive(LeaseTimeToLiveRequest request, ResponseSink<LeaseTimeToLiveResponse> sink) {
+    private void timeToLive(LeaseTimeToLiveRequest request, ResponseSink<WireMessage> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().leaseTimeToLive(request.getID(), request.getKeys()), sink, LeaseReader::timeToLive);
+        new UnaryCall(node, sink, (reader, reply) -> WireMessage.of(LeaseReader.timeToLive(reader, reply)))
+                .read(!request.getKeys(), () -> node.writer().leaseTimeToLive(request.getID(), request.getKeys()));
     }
 
-    private void leases(LeaseLeasesRequest request, ResponseSink<LeaseLeasesResponse> sink) {
+    private void leases(LeaseLeasesRequest request, ResponseSink<WireMessage> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().leases(), sink, LeaseReader::leases);
+        new UnaryCall(node, sink, (reader, reply) -> WireMessage.of(LeaseReader.leases(reader, reply)))
+                .read(false, () -> node.writer().leases());
     }
 
     /** One keep-alive stream. Each request gets a response, in the order of the node's replies. */

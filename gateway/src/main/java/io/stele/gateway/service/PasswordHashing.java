@@ -3,6 +3,8 @@ package io.stele.gateway.service;
 import io.grpc.Status;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
 import io.stele.transport.PasswordHash;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,10 +21,12 @@ public final class PasswordHashing implements AutoCloseable {
     private static final int WAITING_MAX = 64;
     private static final int IDLE_SECONDS = 10;
 
+    private final LimitLog limits;
     private final int cost;
     private final ThreadPoolExecutor executor;
 
-    public PasswordHashing(int cost) {
+    public PasswordHashing(int cost, LimitLog limits) {
+        this.limits = limits;
         this.cost = cost;
         executor = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
@@ -45,6 +49,7 @@ public final class PasswordHashing implements AutoCloseable {
                 caller.execute(() -> hashed.accept(hash));
             });
         } catch (RejectedExecutionException | OutOfMemoryError e) { // the queue is full, or no thread can start
+            limits.onReached(Limit.LOGINS);
             failed.accept(Statuses.of(ApiError.TOO_MANY_REQUESTS));
         }
     }

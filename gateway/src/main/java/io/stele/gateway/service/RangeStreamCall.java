@@ -6,26 +6,20 @@ import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeStreamResponse;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.node.NodeConnection;
+import io.stele.gateway.node.PacedReply;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
-import io.stele.gateway.wire.RangeWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.RangeReplyDecoder;
 
 /**
- * One RangeStream call, forwarded slice by slice. The node is paused while the client does not read, so at most two
- * slices are in memory here.
+ * One RangeStream call, with a chunk for each slice of the node. The chunk with the last pair has the header and the
+ * count, because Kubernetes reads no further once it has as many pairs as its limit.
  */
 final class RangeStreamCall implements ReplyHandler {
     private final NodeCalls node;
     private final ResponseSink<WireMessage> sink;
-    private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
-    private final RangeWriter writer = new RangeWriter(allocator);
-    private final RangeReplyDecoder decoder = new RangeReplyDecoder();
-    private NodeConnection dedicated;
 
     RangeStreamCall(NodeCalls node, ResponseSink<WireMessage> sink) {
         this.node = node;
@@ -33,17 +27,19 @@ final class RangeStreamCall implements ReplyHandler {
     }
 
     void start(RangeRequest request) {
+        if (sink.isOver()) {
+            return; // cancelled while it waited at a gate
+        }
         Status refusal = refusal(request);
         if (refusal != null) {
             sink.fail(refusal);
             return;
         }
 
-        NodeConnection opened = node.openDedicatedConnection();
-        dedicated = opened;
-        sink.onCancel(opened::close);
-        sink.onReady(opened::unpause);
-        var unused = opened.call(sink.caller(), node.writer().range(request), this);
+        PacedReply reply = new PacedReply(node, sink.caller(), sink.reservation(), sink::isReady, this);
+        sink.onCancel(reply::cancel);
+        sink.onReady(reply::resume);
+        reply.read(PacedReply.Kind.STREAM, () -> node.writer().range(request));
     }
 
     /** Validates the request as a range first, then as a stream. Returns null if it is valid. */
@@ -70,29 +66,23 @@ final class RangeStreamCall implements ReplyHandler {
     }
 
     @Override
-    public void onRangePart(MessageSequence part) {
-        decoder.wrap(part.buffer(), part.bodyOffset(), part.blockLength(), part.version());
-        writer.pairs(part, decoder.kvCount());
-        sink.send(writer.part().nested(allocator, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER));
-        if (!sink.isReady()) {
-            dedicated.pause();
-        }
+    public void onPart(MessageSequence part) {
+        sink.send(chunk(part));
     }
 
     @Override
     public void onReply(MessageSequence reply) {
-        decoder.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-        boolean more = decoder.flags().more();
-        long count = decoder.count();
-        var header = node.reader().header(decoder.revision(), decoder.raftTerm());
-        writer.pairs(reply, decoder.kvCount());
-        sink.reply(writer.end(header, more, count).nested(allocator, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER));
-        dedicated.close();
+        sink.reply(chunk(reply));
+    }
+
+    private WireMessage chunk(MessageSequence frame) {
+        return node.reader()
+                .encodedRange(frame)
+                .nested(ByteBufAllocator.DEFAULT, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER);
     }
 
     @Override
     public void onFailure(Status status) {
         sink.fail(status);
-        dedicated.close();
     }
 }

@@ -6,12 +6,12 @@ import io.grpc.Status;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.SnapshotResponse;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.node.NodeConnection;
+import io.stele.gateway.node.PacedReply;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.SnapshotReplyDecoder;
 
-/** One Snapshot call, forwarded chunk by chunk. The node is paused while the client does not read. */
+/** One Snapshot call, forwarded chunk by chunk as the client reads. */
 final class SnapshotCall implements ReplyHandler {
     /** The snapshot ends with the SHA-256 of its contents. */
     private static final int DIGEST_BYTES = 32;
@@ -20,7 +20,6 @@ final class SnapshotCall implements ReplyHandler {
     private final ResponseSink<SnapshotResponse> sink;
     private final String version;
     private final SnapshotReplyDecoder decoder = new SnapshotReplyDecoder();
-    private NodeConnection dedicated;
 
     SnapshotCall(NodeCalls node, ResponseSink<SnapshotResponse> sink, String version) {
         this.node = node;
@@ -29,19 +28,15 @@ final class SnapshotCall implements ReplyHandler {
     }
 
     void start() {
-        NodeConnection opened = node.openDedicatedConnection();
-        dedicated = opened;
-        sink.onCancel(opened::close);
-        sink.onReady(opened::unpause);
-        var unused = opened.call(sink.caller(), node.writer().snapshot(), this);
+        PacedReply reply = new PacedReply(node, sink.caller(), sink.reservation(), sink::isReady, this);
+        sink.onCancel(reply::cancel);
+        sink.onReady(reply::resume);
+        reply.send(PacedReply.Kind.STREAM, node.writer().snapshot());
     }
 
     @Override
-    public void onRangePart(MessageSequence part) {
+    public void onPart(MessageSequence part) {
         sink.send(response(part));
-        if (!sink.isReady()) {
-            dedicated.pause();
-        }
     }
 
     @Override
@@ -56,7 +51,6 @@ final class SnapshotCall implements ReplyHandler {
         sink.reply(last.toBuilder()
                 .setBlob(last.getBlob().substring(Math.max(0, digestAt)))
                 .build());
-        dedicated.close();
     }
 
     private SnapshotResponse response(MessageSequence reply) {
@@ -75,6 +69,5 @@ final class SnapshotCall implements ReplyHandler {
     @Override
     public void onFailure(Status status) {
         sink.fail(status);
-        dedicated.close();
     }
 }

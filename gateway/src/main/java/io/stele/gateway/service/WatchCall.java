@@ -15,6 +15,7 @@ import io.stele.gateway.node.Statuses;
 import io.stele.gateway.wire.WatchWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.client.LocalHandler;
@@ -26,7 +27,6 @@ import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.codec.WatchProgressReplyDecoder;
 import io.stele.transport.metrics.GrpcCodes;
-import io.stele.transport.platform.DirectMemory;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -48,14 +48,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     private static final long NO_WATCH = -1;
     /** Create requests that may await the node's reply at once. */
     private static final int CREATING_MAX = 1_000;
-    /** A longer revision ends the watch. Two of this length still leave memory for other calls. */
-    private static final long REVISION_BYTES_MAX = DirectMemory.budget(192 * 1024 * 1024);
 
     /** The heap that a buffered fragment takes until it is sent, besides its bytes. */
     private static final int FRAGMENT_OVERHEAD = 1024;
-
-    private static final String TOO_LONG = "stele: the events of one revision exceed " + (REVISION_BYTES_MAX >> 20)
-            + " MiB; list the keys again and restart the watch";
 
     private final NodeCalls node;
     private final ResponseSink<WireMessage> sink;
@@ -252,7 +247,10 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         }
         drop(watch);
         flow.settle(pendingBytes);
-        String reason = watch.isTooLong ? TOO_LONG : canceled.reason();
+        String reason = watch.isTooLong
+                ? "stele: the events of one revision exceed " + (node.revisionBytesMax() >> 20)
+                        + " MiB; list the keys again and restart the watch"
+                : canceled.reason();
         // etcd's clients give up a cancelled watch, but retry on another member if the stream is UNAVAILABLE.
         if (reason.equals(ApiError.UNHEALTHY.text()) || (requireLeader && reason.equals(ApiError.NO_LEADER.text()))) {
             fail(Status.UNAVAILABLE.withDescription(reason));
@@ -354,7 +352,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     private void keep(long watchId, Watch watch, EventChain events) {
-        if (events.length() > REVISION_BYTES_MAX) {
+        if (events.length() > node.revisionBytesMax()) {
+            node.limits().onReached(Limit.WATCH_REVISION);
             watch.isTooLong = true;
             cancel(watchId);
         } else if (!sink.isOver()) {

@@ -1,30 +1,38 @@
 package io.stele.gateway.service;
 
+import io.grpc.Status;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.WatchResponse;
-import io.stele.gateway.node.AssemblyBudget;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
+import io.stele.gateway.node.RevisionBudget;
 import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.Limit;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Sends one Watch stream's responses as fast as the client reads, and pauses the node meanwhile.
  *
- * <p>Fragmented revisions are charged to the {@link AssemblyBudget} from the first fragment until the client has read
+ * <p>Fragmented revisions are charged to the {@link RevisionBudget} from the first fragment until the client has read
  * them. One watch's revision can be sent while another's is incomplete. The second then continues once the first has
  * been read, with a new share of the budget.
  *
  * <p>Shared events stay charged to the node until the client has read them, because a paused connection keeps its last
  * frame. If the node runs out of that memory, the clients that hold some and read nothing are disconnected.
  */
-final class WatchFlow implements AssemblyBudget.Assembly {
+final class WatchFlow implements RevisionBudget.Assembly {
     /** Requests that a client may send while it is behind, beyond one for each response that it reads. */
     private static final int REQUESTS_AHEAD_MAX = 256;
 
     private static final long BLOCKING_SECONDS_MAX = 5;
+
+    /** After this time, other streams stop waiting for a revision that its client reads slowly. */
+    private static final long STALLED_SECONDS = 20;
+
+    /** etcd's clients watch again after UNAVAILABLE. */
+    private static final Status NO_MEMORY = Status.UNAVAILABLE.withDescription("stele: " + Limit.MEMORY.description());
 
     private final NodeCalls node;
     private final ResponseSink<WireMessage> sink;
@@ -33,7 +41,7 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     private final ArrayDeque<Responses> unsent = new ArrayDeque<>();
 
     /** Null unless a fragmented revision is buffered or being sent. */
-    private AssemblyBudget.Share share;
+    private RevisionBudget.Share share;
 
     private long keptBytes;
     private int requestsAhead;
@@ -148,13 +156,17 @@ final class WatchFlow implements AssemblyBudget.Assembly {
             return;
         }
         if (share == null) {
-            share = node.budget().begin(this);
+            share = node.revisions().begin(this, node.eventLoop());
         }
         keptBytes += bytes + overhead;
         if (key == null) {
             share.grow(bytes + overhead);
         } else {
             share.grow(overhead, key, bytes);
+        }
+        if (node.revisions().isOverdrawn()) {
+            node.limits().onReached(Limit.MEMORY);
+            sink.abort(NO_MEMORY);
         }
     }
 
@@ -175,8 +187,8 @@ final class WatchFlow implements AssemblyBudget.Assembly {
 
     private void startSending() {
         if (stallTimer == null) {
-            stallTimer = node.eventLoop().schedule(share::stall, RangeCall.STALLED_SECONDS, TimeUnit.SECONDS);
-            sink.reservation().holdList();
+            stallTimer = node.eventLoop().schedule(share::stall, STALLED_SECONDS, TimeUnit.SECONDS);
+            sink.reservation().holdRevision();
             share.complete();
         }
     }
@@ -200,7 +212,7 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     private void checkBlocking() {
         blockingCheck = null;
         if (!hasSentSinceCheck && !isClientCaughtUp() && dedicated.blocksOthers()) {
-            sink.reservation().holdList();
+            sink.reservation().holdRevision();
             giveUp();
         }
         checkBlockingLater();
@@ -211,7 +223,7 @@ final class WatchFlow implements AssemblyBudget.Assembly {
             stallTimer.cancel(false);
             stallTimer = null;
         }
-        AssemblyBudget.Share ended = share;
+        RevisionBudget.Share ended = share;
         share = null;
         keptBytes = 0;
         isPausedByBudget = false;

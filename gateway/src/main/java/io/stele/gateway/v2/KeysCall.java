@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One request to {@code /v2/keys}: a read, a write, or a long poll for a change. */
 final class KeysCall implements HttpSite.Opened {
-    /** How long a write is retried after conflicts with other writers. */
+    /** How long a write is retried after conflicts with other writers, and a listing after compactions. */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
@@ -33,8 +33,6 @@ final class KeysCall implements HttpSite.Opened {
     private long lease;
     private long expiresMs;
     private ListCall list;
-    /** How many children the first read asks for. */
-    private int firstPageNodes = Listing.PAGE_NODES;
 
     private KeyWait wait;
     private boolean hasBegun;
@@ -94,9 +92,9 @@ final class KeysCall implements HttpSite.Opened {
             stats.onDone(request.action(), false);
             return;
         }
-        boolean isFirstRead = request.action() == Action.GET && !request.awaits() && list == null;
-        if (isFirstRead && status.getCode() == Status.Code.RESOURCE_EXHAUSTED && firstPageNodes > 1) {
-            firstPageNodes = 1; // the page is too long for a transaction's reply
+        if (list != null && status.getCode() == Status.Code.OUT_OF_RANGE && System.nanoTime() - deadlineNs < 0) {
+            list = null; // its revision was compacted before the node held it
+            sink.reservation().end();
             read();
             return;
         }
@@ -131,7 +129,7 @@ final class KeysCall implements HttpSite.Opened {
         txn.addAllSuccess(State.reads(request.path()));
         txn.addSuccess(RequestOp.newBuilder()
                 .setRequestRange(
-                        Listing.page(request.path().below(), request.path()).setLimit(firstPageNodes)));
+                        Listing.nodes(request.path().below(), request.path()).setCountOnly(true)));
         for (RequestOp.Builder read : txn.getSuccessBuilderList()) {
             read.getRequestRangeBuilder().setSerializable(!request.quorum());
         }
@@ -159,7 +157,7 @@ final class KeysCall implements HttpSite.Opened {
             return;
         }
         Listing listing = new Listing(path, top, request.recursive(), System.currentTimeMillis());
-        RangeResponse page =
+        RangeResponse below =
                 response.getResponses(response.getResponsesCount() - 1).getResponseRange();
         list = new ListCall(listing, revision, sink, node, caller, this::onFailure, () -> {
             stats.onDone(request.action(), true);
@@ -167,7 +165,7 @@ final class KeysCall implements HttpSite.Opened {
                 requests.execute(Change.sweep(listing.leftover()));
             }
         });
-        requests.responseHeaders(version, member -> list.start(page, member));
+        requests.responseHeaders(version, member -> list.start(below.getCount() == 0, member));
     }
 
     // ---- writes

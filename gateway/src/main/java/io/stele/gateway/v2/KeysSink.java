@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpCall;
 import io.stele.gateway.http.HttpReplies;
+import io.stele.gateway.port.UnreadResponses;
 
 /** Sends the response to one v2 request, with the v2 headers. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write is reported as a channel event
@@ -25,6 +26,7 @@ final class KeysSink {
     private final Channel channel;
     private final boolean keepAlive;
     private final boolean takesChunks;
+    private final UnreadResponses.Reservation reservation;
     private final Runnable onDone;
     private boolean endsWithConnection;
     private boolean isOver;
@@ -33,7 +35,12 @@ final class KeysSink {
         channel = call.channel();
         keepAlive = call.keepAlive();
         takesChunks = !call.request().protocolVersion().equals(HttpVersion.HTTP_1_0);
+        reservation = call.reservation();
         onDone = call.onDone();
+    }
+
+    UnreadResponses.Reservation reservation() {
+        return reservation;
     }
 
     boolean isOver() {

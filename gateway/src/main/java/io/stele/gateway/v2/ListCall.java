@@ -1,26 +1,24 @@
 package io.stele.gateway.v2;
 
 import io.grpc.Status;
+import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.node.NodeConnection;
+import io.stele.gateway.node.PacedReply;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import java.util.function.Consumer;
 
 /**
- * Sends one directory's listing as fast as the client reads it. All pages are read at one revision, on a dedicated
- * connection that is paused while the client is behind.
+ * Sends one directory's listing as fast as the client reads it. It is one range at one revision, which the node holds.
+ * Until the response has begun, a non-recursive listing asks again to skip a long subtree.
  */
 final class ListCall implements ReplyHandler {
     /** A longer listing is sent in parts of about this length. */
     private static final int PART_LENGTH = 64 * 1024;
-
-    /** A longer first page is read again, in slices that can be paused. */
-    private static final int FIRST_PAGE_LENGTH_MAX = 256 * 1024;
 
     private final Listing listing;
     private final long revision;
@@ -29,10 +27,9 @@ final class ListCall implements ReplyHandler {
     private final Caller caller;
     private final Consumer<Status> onFailure;
     private final Runnable onListed;
-    private final NodeConnection dedicated;
+    private PacedReply reply;
     private StatusResponse member;
-    private boolean awaitsPage = true;
-    private boolean hasMore;
+
     private boolean hasBegun;
     private boolean isListing;
 
@@ -51,50 +48,47 @@ final class ListCall implements ReplyHandler {
         this.caller = caller;
         this.onFailure = onFailure;
         this.onListed = onListed;
-        dedicated = node.openDedicatedConnection();
     }
 
     /** {@code status} is for the response's headers. */
-    void start(RangeResponse firstPage, StatusResponse status) {
+    void start(boolean isEmpty, StatusResponse status) {
         member = status;
-        boolean isShort = firstPage.getSerializedSize() <= FIRST_PAGE_LENGTH_MAX;
-        onPage(isShort ? firstPage : RangeResponse.newBuilder().setMore(true).build());
-    }
-
-    @Override
-    public void onRangePart(MessageSequence part) {
-        list(node.reader().range(part));
-        resume();
-    }
-
-    @Override
-    public void onReply(MessageSequence reply) {
-        onPage(node.reader().range(reply));
-    }
-
-    private void onPage(RangeResponse page) {
-        list(page);
-        awaitsPage = false;
-        hasMore = page.getMore();
-        resume();
-    }
-
-    /** Continues as far as the client and the node allow. */
-    void resume() {
-        if (isListing || sink.isOver()) {
-            return;
-        }
-        if (hasBegun && !sink.isReady()) {
-            dedicated.pause();
-        } else if (awaitsPage) {
-            dedicated.unpause();
-        } else if (hasMore) {
-            awaitsPage = true;
-            dedicated.unpause();
-            var next = listing.next().setRevision(revision).setSerializable(true);
-            var unused = dedicated.call(caller, node.writer().range(next.build()), this);
-        } else {
+        if (isEmpty) {
             end();
+        } else {
+            readRest();
+        }
+    }
+
+    private void readRest() {
+        RangeRequest rest =
+                listing.rest().setRevision(revision).setSerializable(true).build();
+        reply = new PacedReply(node, caller, sink.reservation(), () -> !isListing && sink.isReady(), this);
+        reply.read(PacedReply.Kind.STREAM, () -> node.writer().range(rest));
+    }
+
+    @Override
+    public void onPart(MessageSequence part) {
+        list(node.reader().range(part));
+        if (!hasBegun && !sink.isOver() && listing.isInSubtree()) {
+            reply.cancel();
+            sink.reservation().end();
+            readRest();
+        }
+    }
+
+    @Override
+    public void onReply(MessageSequence last) {
+        list(node.reader().range(last));
+        if (!sink.isOver()) {
+            end();
+        }
+    }
+
+    /** The client may be ready for more. */
+    void resume() {
+        if (reply != null) {
+            reply.resume();
         }
     }
 
@@ -123,7 +117,6 @@ final class ListCall implements ReplyHandler {
     }
 
     private void end() {
-        close();
         onListed.run();
         if (hasBegun) {
             sink.finish(listing.end());
@@ -147,6 +140,8 @@ final class ListCall implements ReplyHandler {
     }
 
     void close() {
-        dedicated.close();
+        if (reply != null) {
+            reply.cancel();
+        }
     }
 }

@@ -5,11 +5,10 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import java.util.ArrayDeque;
 
 /**
- * Builds a directory's JSON from pages of nodes in key order, in which each directory precedes its children. A
- * non-recursive listing ignores deeper nodes, and skips the rest of a subtree in which a page ends.
+ * Builds a directory's JSON from nodes in key order, in which each directory precedes its children. A
+ * non-recursive listing ignores deeper nodes, and can skip the rest of a subtree.
  */
 final class Listing {
-    static final int PAGE_NODES = 1000;
 
     private final KeysJson json;
     private final KeyPath root;
@@ -38,9 +37,9 @@ final class Listing {
         last = root;
     }
 
-    /** The request for a page that starts at {@code from}. */
-    static RangeRequest.Builder page(ByteString from, KeyPath root) {
-        return RangeRequest.newBuilder().setKey(from).setRangeEnd(root.end()).setLimit(PAGE_NODES);
+    /** The request for the directory's nodes from this key on. */
+    static RangeRequest.Builder nodes(ByteString from, KeyPath root) {
+        return RangeRequest.newBuilder().setKey(from).setRangeEnd(root.end());
     }
 
     void add(Node node) {
@@ -78,12 +77,17 @@ final class Listing {
         json.close(open.pop());
     }
 
-    /** The request for the next page. */
-    RangeRequest.Builder next() {
-        boolean isDeep = !recursive && last.depth() > root.depth() + 1;
+    /** Whether the last node was deeper than the listing goes. */
+    boolean isInSubtree() {
+        return !recursive && last.depth() > root.depth() + 1;
+    }
+
+    /** The request for the nodes that have not been added. */
+    RangeRequest.Builder rest() {
+        boolean isDeep = isInSubtree();
         KeyPath passed = isDeep ? last.prefix(root.depth() + 1) : last;
         // Continue after the last key, or after its whole subtree.
-        return page(isDeep ? passed.end() : passed.key().concat(ByteString.copyFrom(new byte[1])), root);
+        return nodes(isDeep ? passed.end() : passed.key().concat(ByteString.copyFrom(new byte[1])), root);
     }
 
     /** The length of the text that has not been taken. */

@@ -41,6 +41,27 @@ final class PairWriter {
     /** Encodes the reply's next message, which must be a pair, as a field of the response. */
     void writeNext(MessageSequence reply, WireBuffer out) {
         reply.next(KeyValueDecoder.TEMPLATE_ID);
+        writeCurrent(reply, TAG_PAIR, out);
+    }
+
+    /** Encodes the pair that the reply is on as the field with this tag. */
+    void writeCurrent(MessageSequence reply, int tag, WireBuffer out) {
+        wrap(reply);
+        int length = length();
+        out.reserve(1 + varintLength(length) + length);
+        out.tag(tag);
+        out.varint(length);
+        write(out);
+    }
+
+    /** Likewise its key alone. */
+    void writeKey(MessageSequence reply, int tag, WireBuffer out) {
+        wrap(reply);
+        out.reserve(bytesLength(keyLength));
+        out.bytes(tag, source, keyOffset, keyLength);
+    }
+
+    private void wrap(MessageSequence reply) {
         decoder.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         wrap(
                 reply.buffer(),
@@ -49,11 +70,6 @@ final class PairWriter {
                 decoder.modRevision(),
                 decoder.version(),
                 decoder.lease());
-        int length = length();
-        out.reserve(1 + varintLength(length) + length);
-        out.tag(TAG_PAIR);
-        out.varint(length);
-        write(out);
     }
 
     /** Selects a pair. Its length-prefixed key starts at {@code bytesOffset}, and its value follows. */

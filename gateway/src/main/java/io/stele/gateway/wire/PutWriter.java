@@ -19,7 +19,7 @@ import io.stele.transport.codec.TxnReplyDecoder;
  */
 public final class PutWriter {
     /** A response without its pair. */
-    private static final int FIXED_LENGTH_MAX = 128;
+    static final int FIXED_LENGTH_MAX = 128;
     /** The tag and the length of a field of under 128 bytes. */
     private static final int SHORT_PREFIX_LENGTH = 2;
 
@@ -76,6 +76,12 @@ public final class PutWriter {
 
     private static WireBuffer begin(long clusterId, long memberId, long revision, long raftTerm) {
         WireBuffer out = new WireBuffer(ByteBufAllocator.DEFAULT);
+        header(clusterId, memberId, revision, raftTerm, out);
+        return out;
+    }
+
+    /** Writes the header of any response, and reserves space for a few more fields. */
+    static void header(long clusterId, long memberId, long revision, long raftTerm, WireBuffer out) {
         out.reserve(FIXED_LENGTH_MAX);
         out.tag(TAG_HEADER);
         out.varint(fieldLength(clusterId) + fieldLength(memberId) + fieldLength(revision) + fieldLength(raftTerm));
@@ -83,6 +89,5 @@ public final class PutWriter {
         out.field(TAG_MEMBER_ID, memberId);
         out.field(TAG_REVISION, revision);
         out.field(TAG_RAFT_TERM, raftTerm);
-        return out;
     }
 }

@@ -1,13 +1,11 @@
 package io.stele.gateway.wire;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
-import io.stele.gateway.etcdserverpb.RangeResponse;
-import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.RangeReplyDecoder;
 
 /**
- * Encodes a RangeResponse as its pairs arrive from the node.
+ * Encodes one frame of a range as a RangeResponse. Only the last frame of a range has the header and the count.
  *
  * <pre>
  *   | 0x0A length header | 0x12 length KeyValue | 0x12 length KeyValue | ... | 0x18 more | 0x20 count |
@@ -18,43 +16,27 @@ public final class RangeWriter {
     private static final int TAG_MORE = 0x18;
     private static final int TAG_COUNT = 0x20;
 
-    private final WireBuffer out;
-    private final PairWriter pair = new PairWriter();
+    private RangeWriter() {}
 
-    public RangeWriter(ByteBufAllocator allocator) {
-        out = new WireBuffer(allocator);
-    }
-
-    /** The bytes encoded so far. */
-    public int length() {
-        return out.length();
-    }
-
-    /** Encodes the next {@code count} messages of the sequence, which must be pairs. */
-    public void pairs(MessageSequence reply, long count) {
-        for (long remaining = count; remaining > 0; remaining--) {
+    /** Expects the sequence at the reply and leaves it after the reply's pairs. The caller owns the result. */
+    public static WireMessage write(long clusterId, long memberId, MessageSequence reply) {
+        RangeReplyDecoder range =
+                new RangeReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        boolean isLast = !range.flags().partial();
+        WireBuffer out = new WireBuffer(ByteBufAllocator.DEFAULT);
+        out.expect(reply.limit() - reply.messageOffset() + PutWriter.FIXED_LENGTH_MAX);
+        if (isLast) {
+            PutWriter.header(clusterId, memberId, range.revision(), range.raftTerm(), out);
+        }
+        PairWriter pair = new PairWriter();
+        for (long remaining = range.kvCount(); remaining > 0; remaining--) {
             pair.writeNext(reply, out);
         }
-    }
-
-    /** Completes the message. The caller owns it. */
-    public WireMessage end(ResponseHeader header, boolean more, long count) {
-        out.reserve(TAIL_LENGTH_MAX);
-        out.field(TAG_MORE, more ? 1 : 0);
-        out.field(TAG_COUNT, count);
-        RangeResponse start = RangeResponse.newBuilder().setHeader(header).build();
-        WireMessage message = out.take();
-        message.addFirst(Unpooled.wrappedBuffer(start.toByteArray()));
-        return message;
-    }
-
-    /** Takes the pairs encoded so far, without a header. The caller owns them. */
-    public WireMessage part() {
+        if (isLast) {
+            out.reserve(TAIL_LENGTH_MAX);
+            out.field(TAG_MORE, range.flags().more() ? 1 : 0);
+            out.field(TAG_COUNT, range.count());
+        }
         return out.take();
-    }
-
-    /** Discards the message. */
-    public void release() {
-        out.take().close();
     }
 }

@@ -2,6 +2,7 @@ package io.stele.gateway.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.transport.ReplyLengths;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -55,6 +56,12 @@ final class WireBuffer {
         piece = allocator.directBuffer(Math.max(length, pieceLength));
     }
 
+    /** Writes bytes that are encoded already. It reserves their space itself. */
+    void raw(byte[] bytes) {
+        reserve(bytes.length);
+        piece.writeBytes(bytes);
+    }
+
     void tag(int tag) {
         piece.writeByte(tag);
     }
@@ -96,6 +103,6 @@ final class WireBuffer {
     }
 
     static int varintLength(long value) {
-        return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
+        return ReplyLengths.varintLength(value);
     }
 }

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
@@ -103,6 +104,29 @@ public final class WireMessage extends InputStream {
         }
         remaining = 0;
         return pieces.poll();
+    }
+
+    /** Removes a protobuf varint. */
+    long readVarint() {
+        long value = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = pieces.element().readByte();
+            onRead(1);
+            value |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+    }
+
+    /** Removes this many bytes. */
+    byte[] readBytes(int length) {
+        Objects.checkFromIndexSize(0, length, remaining);
+        byte[] bytes = new byte[length];
+        for (int filled = 0; filled < length; ) {
+            filled += read(bytes, filled, length - filled);
+        }
+        return bytes;
     }
 
     private ByteBuf takeCopy(int length) {

@@ -18,11 +18,10 @@ import io.netty.handler.codec.http2.Http2FrameWriter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.stele.gateway.call.MethodTable;
+import io.stele.gateway.port.Budgets;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.HeaderBudget;
-import io.stele.gateway.port.PartialBudget;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.gateway.port.UnreadBudget;
 import io.stele.transport.client.FaceSettings;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -77,10 +76,11 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
 
     EmbeddedClient(MethodTable methods, int streamWindow) {
         server.freezeTime();
-        PartialRequests partial = new PartialBudget(4 * MESSAGE_LENGTH_MAX, MESSAGE_LENGTH_MAX, () -> 0).open(server);
+        PartialRequests partial = Budgets.partial(4 * MESSAGE_LENGTH_MAX, MESSAGE_LENGTH_MAX, () -> 0)
+                .open(server);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 partial,
-                new UnreadBudget(1 << 24).open(server),
+                Budgets.unread(1 << 24).open(server),
                 new HeaderBudget(HEADER_BUDGET).of(server),
                 CallerGate.open(partial));
         new GrpcServer(methods, FaceSettings.DEFAULT, MESSAGE_LENGTH_MAX, server.eventLoop())

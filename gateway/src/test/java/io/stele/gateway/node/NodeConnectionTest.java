@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.port.Budgets;
 import io.stele.gateway.service.PlayedMember;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
@@ -46,7 +47,8 @@ class NodeConnectionTest extends PlayedMember {
         }
     };
 
-    private final NodeConnection connection = new NodeConnection(link, thread, new WaitingBudget(64 << 20));
+    private final NodeConnection connection =
+            new NodeConnection(link, thread, new WaitingBudget(Budgets.account(), 64 << 20), Budgets.unlogged());
     private final List<String> results = new CopyOnWriteArrayList<>();
     /** The connection ID and correlation ID of each request. */
     private final List<long[]> requests = new ArrayList<>();

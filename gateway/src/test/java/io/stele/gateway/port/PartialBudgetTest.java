@@ -15,7 +15,7 @@ class PartialBudgetTest {
 
     private long nowNs = 1;
     private int farewells;
-    private final PartialBudget budget = new PartialBudget(100_000, REQUEST_LENGTH, () -> nowNs);
+    private final PartialBudget budget = Budgets.partial(100_000, REQUEST_LENGTH, () -> nowNs);
     private final EmbeddedChannel first = new EmbeddedChannel(new Lingering());
     private final EmbeddedChannel second = new EmbeddedChannel(new Lingering());
     private final PartialRequests firstRequests = budget.open(first);

@@ -14,7 +14,7 @@ class UnreadBudgetTest {
     private static final int LONG = 100_000;
     private static final int BUDGET = UnreadBudget.CONNECTIONS_MIN * LONG;
 
-    private final UnreadBudget budget = new UnreadBudget(BUDGET);
+    private final UnreadBudget budget = Budgets.unread(BUDGET);
     private final EmbeddedChannel first = new EmbeddedChannel();
     private final EmbeddedChannel second = new EmbeddedChannel();
     private final UnreadResponses firstResponses = open(first);
@@ -53,7 +53,21 @@ class UnreadBudgetTest {
         assertEquals(List.of(), retries);
         held.end();
         assertEquals(List.of("again"), retries);
-        assertEquals(LONG, budget.bytes());
+        assertEquals(2 * LONG, budget.bytes(), "the retried response, and that of the second connection");
+    }
+
+    /** Long responses could otherwise keep the budget full for as long as they last. */
+    @Test
+    void shouldLetShortReadsOvertakeWindowsOfLongResponses() {
+        hold(secondResponses, LONG).end();
+        UnreadResponses.Reservation held = hold(firstResponses, BUDGET);
+        UnreadResponses.Reservation window = secondResponses.open();
+        assertFalse(window.reserve(LONG, () -> retries.add("window")));
+        UnreadResponses third = open(new EmbeddedChannel());
+        hold(third, LONG).end();
+        assertTrue(suffices(third, LONG, ""));
+        held.end();
+        assertEquals(List.of("window"), retries);
     }
 
     @Test
@@ -102,10 +116,10 @@ class UnreadBudgetTest {
     }
 
     @Test
-    void shouldCloseAConnectionThatReadsNothingOfALongList() {
-        firstResponses.open().holdList();
-        secondResponses.open().holdList();
-        sweep(UnreadBudget.STALLED_LIST_SWEEPS_MAX - 1);
+    void shouldCloseAConnectionThatReadsNothingOfALongRevision() {
+        firstResponses.open().holdRevision();
+        secondResponses.open().holdRevision();
+        sweep(UnreadBudget.STALLED_REVISION_SWEEPS_MAX - 1);
         second.writeOutbound(Unpooled.wrappedBuffer(new byte[2000]));
         sweep(1);
         assertFalse(first.isOpen());

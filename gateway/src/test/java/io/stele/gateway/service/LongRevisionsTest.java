@@ -9,7 +9,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
-import io.stele.gateway.port.UnreadBudget;
+import io.stele.gateway.port.Budgets;
 import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ReplySplitter;
@@ -194,7 +194,7 @@ class LongRevisionsTest extends PlayedMember {
     /** Reads one message at a time. */
     private final class Reader extends StubSink {
         private final UnreadResponses.Reservation responseBudget =
-                new UnreadBudget(1).open(new EmbeddedChannel()).open();
+                Budgets.unread(1).open(new EmbeddedChannel()).open();
         private boolean isReady = true;
         private Runnable onReady;
 

@@ -4,6 +4,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.node.RevisionBudget;
+import io.stele.gateway.port.Budgets;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.FaceSettings;
@@ -20,13 +22,14 @@ public abstract class PlayedMember implements ClientHandler {
     protected final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     final NodeCalls calls;
 
-    /** {@code threadCount}: how many threads the gateway's budgets are divided among. */
-    protected PlayedMember(ClientLinkContext context, int threadCount) {
+    /** The budget for watch revisions is 128 MiB divided by {@code divisor}. */
+    protected PlayedMember(ClientLinkContext context, int divisor) {
         link = new NettyClientLink(context.address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         calls = new NodeCalls(
                 new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}),
                 thread,
-                threadCount);
+                new RevisionBudget(Budgets.account(), (128 << 20) / divisor),
+                Budgets.unlogged());
     }
 
     @AfterEach

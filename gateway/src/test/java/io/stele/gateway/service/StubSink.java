@@ -14,6 +14,16 @@ abstract class StubSink implements ResponseSink<WireMessage> {
     }
 
     @Override
+    public boolean begin(long length) {
+        throw new AssertionError("a stream has no message in parts");
+    }
+
+    @Override
+    public void sendPart(WireMessage part) {
+        throw new AssertionError("a stream has no message in parts");
+    }
+
+    @Override
     public boolean isReady() {
         return true;
     }

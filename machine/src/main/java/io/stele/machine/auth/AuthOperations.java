@@ -284,7 +284,7 @@ public final class AuthOperations {
 
     private void names(int count, UnaryOperator<byte[]> next, ReplyEncoder reply) {
         begin(count, reply);
-        for (byte[] each = next.apply(null); each != null && !reply.isOverflowed(); each = next.apply(each)) {
+        for (byte[] each = next.apply(null); each != null && !reply.isAbandoned(); each = next.apply(each)) {
             reply.authName(each);
         }
     }

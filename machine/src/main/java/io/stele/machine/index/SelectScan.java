@@ -26,6 +26,9 @@ final class SelectScan implements SlicedRead {
     boolean hasScanned;
     boolean isDone;
 
+    boolean isMeasuring;
+
+    private final byte[] firstKey;
     private final IndexQueries queries;
 
     SelectScan(IndexQueries queries, SelectRequestDecoder request, Selection selection, long newestRevision) {
@@ -40,6 +43,7 @@ final class SelectScan implements SlicedRead {
         pairLimit = request.pairLimit() > 0 && !countOnly ? request.pairLimit() : Long.MAX_VALUE;
         nextKey = new byte[request.keyLength()];
         request.getKey(nextKey, 0, nextKey.length);
+        firstKey = nextKey;
         byte[] rangeEnd = new byte[request.rangeEndLength()];
         request.getRangeEnd(rangeEnd, 0, rangeEnd.length);
         if (rangeEnd.length == 0) {
@@ -61,6 +65,14 @@ final class SelectScan implements SlicedRead {
     @Override
     public boolean fetch(Fetch fetch, int bytes) {
         return queries.fetchSlice(this, fetch, bytes);
+    }
+
+    @Override
+    public void rewind(boolean onlyMeasures) {
+        isMeasuring = onlyMeasures;
+        nextKey = firstKey;
+        matchCount = 0;
+        isDone = false;
     }
 
     @Override

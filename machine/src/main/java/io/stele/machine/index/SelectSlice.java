@@ -62,10 +62,7 @@ final class SelectSlice {
         bytesEnd = reply.length() + (long) bytes;
         int at = reply.beginRange(of.correlationId, of.headerRevision, false);
         read(of);
-        if (reply.isOverflowed()) {
-            scan.isDone = true;
-            reply.finish(scan.correlationId, scan.headerRevision);
-        } else if (scan.isDone) {
+        if (scan.isDone) {
             long count = scan.skipCount ? Math.min(scan.matchCount, scan.pairLimit) : scan.matchCount;
             reply.endRange(at, pairCount, count, scan.matchCount > scan.pairLimit, false);
         } else if (pairCount > 0) {
@@ -160,7 +157,7 @@ final class SelectSlice {
         }
         return reply == null
                 ? !prefetcher.isExhausted() && prefetcher.valueBytes() < prefetcher.lead(bytesEnd)
-                : reply.length() < bytesEnd && !reply.isOverflowed() && !prefetcher.shouldEndSlice(++consideredCount);
+                : reply.length() < bytesEnd && !prefetcher.shouldEndSlice(++consideredCount);
     }
 
     private void visit(DirectBuffer buffer, int offset, int length, KeyRecord known) {
@@ -189,7 +186,11 @@ final class SelectSlice {
         if (++scan.matchCount > scan.pairLimit) {
             scan.isDone = scan.skipCount;
         } else if (!scan.countOnly && reply == null) {
-            space.prefetcher.key(buffer, offset, length, scan.revision, !scan.keysOnly);
+            if (scan.isMeasuring && !scan.keysOnly) {
+                space.prefetcher.keyHeader(buffer, offset, length, scan.revision);
+            } else {
+                space.prefetcher.key(buffer, offset, length, scan.revision, !scan.keysOnly);
+            }
         } else if (!scan.countOnly) {
             send(buffer, offset, length, version != null ? version : versionOf(buffer, offset, length));
         }
@@ -218,7 +219,7 @@ final class SelectSlice {
         if (scan.keysOnly) {
             reply.keyOnly(buffer, offset, length, version.createRevision, version.modRevision, version.version, 0);
         } else {
-            reply.keyValue(space.content(version.modRevision, version.modSubRevision, content), version.modRevision);
+            space.writePair(version.modRevision, version.modSubRevision, reply);
         }
     }
 }

@@ -31,6 +31,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>All changes between {@link #begin} and {@link #end} are one revision; their order is the sub-revision.
  */
 public final class KeySpace {
+    /** As a number of a revision's changes: all of them. */
+    public static final int ALL_CHANGES = Integer.MAX_VALUE;
+
     private static final int SCRATCH_FIRST = 64 * 1024;
 
     /** The most keys that one removal from the key tree takes: about a full leaf. */
@@ -68,6 +71,7 @@ public final class KeySpace {
     private long appendedBytes;
     private ChangeListener listener = ChangeListener.NONE;
     private final RevisionView change = new RevisionView();
+    private final RevisionView pair = new RevisionView();
     private KeyObserver observer;
 
     public KeySpace(PageStore store, KeyIndex index, MachineMetadata metadata, StateDigest digest, LeaseTable leases) {
@@ -89,6 +93,11 @@ public final class KeySpace {
     /** The newest revision; within an entry that has changed something already, that entry's. */
     public long revision() {
         return changes > 0 ? revision + 1 : revision;
+    }
+
+    /** The changes of {@link #revision} that have been made, if more may follow; otherwise {@link #ALL_CHANGES}. */
+    int changeCount() {
+        return changes > 0 ? changes : ALL_CHANGES;
     }
 
     /** The newest revision before the entry that is being applied. */
@@ -199,12 +208,13 @@ public final class KeySpace {
         if (!live && !findTombstone(key, offset, length, into)) {
             return false;
         }
-        return findOlder(into, atRevision, content);
+        return findOlder(into, atRevision, ALL_CHANGES, content);
     }
 
-    /** From a key's newest version, or its tombstone, goes back to the version that it had at a revision. */
-    boolean findOlder(KeyRecord record, long atRevision, RevisionView content) {
-        if (record.modRevision <= atRevision || !chain.find(record.modRevision, record.modSubRevision, atRevision)) {
+    /** From a key's newest version, or its tombstone, goes back to its version after some changes of a revision. */
+    boolean findOlder(KeyRecord record, long atRevision, int changeCount, RevisionView content) {
+        if (!VersionChain.isAfter(record.modRevision, record.modSubRevision, atRevision, changeCount)
+                || !chain.find(record.modRevision, record.modSubRevision, atRevision, changeCount)) {
             return false;
         }
         record.modRevision = chain.main();
@@ -225,10 +235,31 @@ public final class KeySpace {
 
     /** Completes a record of which only the revision is known. */
     void fill(KeyRecord record, RevisionView content) {
-        content(record.modRevision, record.modSubRevision, content);
+        header(record.modRevision, record.modSubRevision, content);
         record.createRevision = content.createRevision();
         record.version = content.version();
         record.lease = content.lease();
+    }
+
+    /** The header and key of a version that must exist. Its value may be missing from the view. */
+    RevisionView header(long main, int sub, RevisionView into) {
+        RevisionDescriptor.encodeKey(revisionKeyScratch, 0, main, sub);
+        if (!revisions.get(revisionKeyScratch, 0, RevisionDescriptor.KEY_LENGTH, null)) {
+            throw new IllegalStateException("revision " + main + "." + sub + " is missing");
+        }
+        return VersionSummary.foundHeader(revisions, into);
+    }
+
+    /** Adds a version to a reply as a pair. A reply that is only being measured does not read the value. */
+    public void writePair(long main, int sub, ReplyEncoder reply) {
+        if (reply.measured() == null) {
+            reply.keyValue(content(main, sub, pair), main);
+            return;
+        }
+        header(main, sub, pair);
+        int valueLength = revisions.foundValueLength() - (pair.valueOffset() - pair.slice.offset());
+        reply.measured()
+                .addPair(pair.keyLength(), valueLength, pair.createRevision(), main, pair.version(), pair.lease());
     }
 
     /** The content of a version that must exist. */

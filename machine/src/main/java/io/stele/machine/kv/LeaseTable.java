@@ -181,7 +181,7 @@ public final class LeaseTable {
     }
 
     /** Keys attached to a lease. */
-    long keyCount(long leaseId) {
+    public long keyCount(long leaseId) {
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);
         int end = LeaseDescriptor.PREFIX_LENGTH;
         LeaseDescriptor.encodePrefix(endScratch, LeaseDescriptor.ATTACHMENT, leaseId + 1);
@@ -193,7 +193,7 @@ public final class LeaseTable {
         int count = 0;
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);
         boolean on = cursor.seek(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH);
-        while (on && onPrefix() && !reply.isOverflowed()) {
+        while (on && onPrefix() && reply.takesPair()) {
             Slice key = cursor.key();
             reply.key(
                     key.buffer(),

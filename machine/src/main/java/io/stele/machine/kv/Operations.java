@@ -2,6 +2,7 @@ package io.stele.machine.kv;
 
 import io.stele.index.KeyRecord;
 import io.stele.machine.record.KeyBatch;
+import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.CacheProbe;
 import io.stele.storage.page.Cursor;
@@ -80,7 +81,10 @@ public final class Operations {
             int at = reply.put(nested ? 0 : put.correlationId(), space.committedRevision() + 1, nested);
             if (flags.previous() && existing != null) {
                 reply.previous(at);
-                reply.keyValue(space.content(record.modRevision, record.modSubRevision, content), record.modRevision);
+                reply.sources.addKeys(at, range.wrap(buffer, keyOffset, keyLength, keyOffset, 0), space);
+                if (reply.takesPair()) {
+                    space.writePair(record.modRevision, record.modSubRevision, reply);
+                }
             }
         }
         long lease = flags.ignoreLease() && existing != null ? existing.lease : put.lease();
@@ -127,9 +131,11 @@ public final class Operations {
             prefetcher.deletion(range.buffer(), range.keyOffset(), range.keyLength(), readsValues, 1);
             return;
         }
+        long bytesEnd = prefetcher.valueBytes() + MachineLimits.SLICE_LENGTH; // further values are read in slices
         prefetcher.liveKeys(range, range.buffer(), range.keyOffset(), range.keyLength(), (key, newest) -> {
+            boolean readsValue = readsValues && prefetcher.valueBytes() < bytesEnd;
             prefetcher.probe.attempt(
-                    () -> prefetcher.deletion(key.buffer(), key.offset(), key.length(), readsValues, Short.MAX_VALUE));
+                    () -> prefetcher.deletion(key.buffer(), key.offset(), key.length(), readsValue, Short.MAX_VALUE));
             return true;
         });
     }
@@ -151,6 +157,9 @@ public final class Operations {
         boolean previous = decodeDelete(sequence);
         int at = reply == null ? 0 : reply.beginDeleteRange(nested ? 0 : delete.correlationId(), nested);
         ReplyEncoder previousTo = previous ? reply : null;
+        if (previousTo != null) {
+            reply.sources.addKeys(at, range, space);
+        }
         long deleted = range.isSingleKey() ? deleteKey(previousTo) : deleteKeys(previousTo);
         if (reply != null) {
             reply.endDeleteRange(at, space.revision(), previous ? deleted : 0, deleted);
@@ -182,7 +191,7 @@ public final class Operations {
 
     private void deleteBatch(KeyBatch keys, ReplyEncoder previousTo, boolean detaches) {
         counts.deletes += keys.count();
-        for (int i = 0; previousTo != null && i < keys.count(); i++) {
+        for (int i = 0; previousTo != null && !previousTo.isCut() && i < keys.count(); i++) {
             encodePrevious(keys.buffer(), keys.offset(i), keys.length(i), previousTo);
             yieldHook.run();
         }
@@ -190,8 +199,8 @@ public final class Operations {
     }
 
     private void encodePrevious(DirectBuffer key, int offset, int length, ReplyEncoder previousTo) {
-        if (space.find(key, offset, length, record)) {
-            previousTo.keyValue(space.content(record.modRevision, record.modSubRevision, content), record.modRevision);
+        if (space.find(key, offset, length, record) && previousTo.takesPair()) {
+            space.writePair(record.modRevision, record.modSubRevision, previousTo);
         }
     }
 

@@ -94,6 +94,31 @@ public final class Prefetcher {
         }
     }
 
+    /** A version without its value, as far as the two are stored apart. */
+    void header(long main, int sub) {
+        RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
+        if (space.revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, null)
+                && !space.revisions.foundSummary(slice)) {
+            space.revisions.fetchFoundValue();
+        }
+    }
+
+    /** Like {@link #versionAt}, for the version's {@link #header}. */
+    void headerAt(KeyRecord newest, long revision) {
+        if (newest.modRevision <= revision) {
+            header(newest.modRevision, newest.modSubRevision);
+        } else if (space.chain.find(newest.modRevision, newest.modSubRevision, revision)) {
+            header(space.chain.main(), space.chain.sub());
+        }
+    }
+
+    /** What measuring a key's pair at a revision reads. */
+    public void keyHeader(DirectBuffer key, int offset, int length, long revision) {
+        if (space.find(key, offset, length, record) || space.findTombstone(key, offset, length, record)) {
+            headerAt(record, revision);
+        }
+    }
+
     /** What {@link KeySpace#findAt} reads, and the value if it is wanted. */
     public void key(DirectBuffer key, int offset, int length, long revision, boolean wantsValue) {
         if (space.find(key, offset, length, record)) {

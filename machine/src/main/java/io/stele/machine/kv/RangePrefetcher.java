@@ -18,6 +18,7 @@ final class RangePrefetcher {
     private long pairsLeft;
     private boolean endsAtLimit;
     private boolean wantsValues;
+    private boolean isMeasuring;
     private long rowsLeft;
     private long bytesBegin;
     private long bytesMax;
@@ -44,6 +45,13 @@ final class RangePrefetcher {
         endsAtLimit = isCounted;
         boolean sortsByValue = query.sortTarget == SortTarget.VALUE.value();
         wantsValues = !query.countOnly && (query.isSorted() ? isWhole || sortsByValue : !query.keysOnly);
+        isMeasuring = false;
+        return this;
+    }
+
+    /** Says whether the scan only measures its pairs, and so needs their headers in place of their values. */
+    RangePrefetcher measuring(boolean value) {
+        isMeasuring = value && !query.isSorted();
         return this;
     }
 
@@ -57,6 +65,7 @@ final class RangePrefetcher {
         prefetcher.liveKeys(query.range(), from, offset, length, onLive);
         if (revision < space.revision()) {
             rowsLeft = rows;
+            bytesBegin = prefetcher.valueBytes();
             prefetcher.deletedKeys(query.range(), from, offset, length, onDeleted);
         }
     }
@@ -65,14 +74,15 @@ final class RangePrefetcher {
         boolean isCurrent = newest.modRevision <= revision;
         boolean isMatch = isCurrent && query.accepts(newest.modRevision, newest.createRevision);
         boolean isSent = isMatch && pairsLeft-- > 0;
+        // The scan reads one row beyond those that fill its slice.
+        long bytes = prefetcher.valueBytes() - bytesBegin + keyBytes;
         if (!isCurrent || (isSent && wantsValues)) {
-            prefetcher.probe.attempt(() -> prefetcher.versionAt(newest, revision, true));
+            fetchVersion(newest);
         }
         if (!isCurrent && newest.createRevision <= revision && !query.hasFilters()) {
             pairsLeft--;
         }
-        keyBytes += isSent && query.keysOnly ? key.length() : 0;
-        long bytes = prefetcher.valueBytes() - bytesBegin + keyBytes;
+        keyBytes += isSent && query.keysOnly && !isMeasuring ? key.length() : 0;
         // Rows that are only counted add nothing to the reply, so only their number ends the slice.
         boolean isFull = !query.countOnly && pairsLeft >= 0 && bytes >= prefetcher.lead(bytesMax);
         boolean goesOn = --rowsLeft > 0 && !isFull && (pairsLeft >= 0 || !endsAtLimit);
@@ -84,10 +94,19 @@ final class RangePrefetcher {
         if (lastKey != null && compare(key, lastKey) > 0) {
             return false;
         }
+        long bytes = prefetcher.valueBytes() - bytesBegin;
         if (tombstone.modRevision > revision) {
-            prefetcher.probe.attempt(() -> prefetcher.versionAt(tombstone, revision, false));
+            fetchVersion(tombstone);
         }
-        return --rowsLeft > 0;
+        return --rowsLeft > 0 && bytes < prefetcher.lead(bytesMax);
+    }
+
+    private void fetchVersion(KeyRecord newest) {
+        if (wantsValues && !isMeasuring) {
+            prefetcher.probe.attempt(() -> prefetcher.versionAt(newest, revision, true));
+        } else {
+            prefetcher.probe.attempt(() -> prefetcher.headerAt(newest, revision));
+        }
     }
 
     private static int compare(Slice a, Slice b) {

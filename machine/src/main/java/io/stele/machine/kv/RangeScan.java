@@ -5,12 +5,13 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.Fetch;
 import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 
 /**
  * A range read in slices at one revision, while the state machine keeps applying between them. Each slice is one
@@ -18,9 +19,13 @@ import org.agrona.DirectBuffer;
  *
  * <p>The scan reads versions, not a frozen copy, and skips later changes. Removal of compacted versions stops at the
  * revision of the oldest open scan, so a scan must be closed.
+ *
+ * <p>A pair is written only when the next one has been found, or the range has ended. So the last slice has the last
+ * pair together with the count, which Kubernetes relies on.
  */
 public final class RangeScan implements SlicedRead {
-    private static final byte[] TOO_MANY_TO_SORT = "stele: too many keys to sort".getBytes(StandardCharsets.US_ASCII);
+    /** The error when the sort budget is exhausted. */
+    public static final String TOO_MANY_TO_SORT = "stele: too many keys to sort";
 
     /** A transaction's range calls the yield hook after this many rows or bytes: milliseconds, even on a cold disk. */
     private static final int ROWS_PER_YIELD = 256;
@@ -48,12 +53,27 @@ public final class RangeScan implements SlicedRead {
     private final RangePrefetcher prefetcher;
     private final RevisionView content = new RevisionView();
 
+    /** Null for the scans of a transaction. */
+    private final PageCounts pageCounts;
+
+    /** The row that has been found and not written yet, with its key if only keys are wanted. */
+    private final KeyRecord held = new KeyRecord();
+
+    private final ExpandableArrayBuffer heldKey = new ExpandableArrayBuffer();
+    private int heldKeyLength;
+    private boolean hasHeld;
+
     private Consumer<RangeScan> onClose;
     private SortedRows sortedRows;
     private State state = State.DONE;
     private boolean suspended;
     private long revision;
+    private int changeCount;
     private long headerRevision;
+    private boolean isMeasuring;
+
+    /** Whether it writes into a reply that is built in one piece, and may be cut. */
+    private boolean isNested;
     /** Keys in the range, or -1 while they are being counted. */
     private long knownCount;
 
@@ -63,7 +83,8 @@ public final class RangeScan implements SlicedRead {
     private int sortedPosition;
     private int frameRows;
 
-    public RangeScan(KeySpace space, MachineLimits limits, SortBudget sortBudget) {
+    public RangeScan(KeySpace space, MachineLimits limits, SortBudget sortBudget, PageCounts pageCounts) {
+        this.pageCounts = pageCounts;
         this.space = space;
         this.limits = limits;
         this.sortBudget = sortBudget;
@@ -86,23 +107,58 @@ public final class RangeScan implements SlicedRead {
         if (revision < space.compactRevision()) {
             return ApiError.COMPACTED;
         }
+        changeCount = KeySpace.ALL_CHANGES;
+        isMeasuring = false;
+        knownCount = countWithoutScan(revision);
+        start();
+        return null;
+    }
+
+    /** Starts the scan for a source of a {@link ReplyOutline}. {@code count} is -1 if it is not known. */
+    void openSource(int visibleChanges, long count, boolean onlyMeasures) {
+        revision = query.revision;
+        changeCount = visibleChanges;
+        isMeasuring = onlyMeasures;
+        knownCount = count;
+        start();
+    }
+
+    private void start() {
         rowsSeen = 0;
         matched = 0;
         more = false;
-        suspended = false;
-        knownCount = counter.count(query.range(), revision);
-        if (query.countOnly && knownCount >= 0) {
+        hasHeld = false;
+        isNested = false;
+        sortedPosition = 0;
+        boolean sorted = query.isSorted() && !query.countOnly && knownCount != 0;
+        sortedRows = sorted ? new SortedRows(space) : null;
+        suspended = knownCount < 0 || (knownCount > 0 && !query.countOnly);
+        if (suspended) {
+            cursor.openSuspended(query.range(), revision, changeCount);
+            state = sorted ? State.COLLECTING : State.ROWS;
+        } else {
+            state = State.SORTED; // with no rows
+        }
+    }
+
+    @Override
+    public void rewind(boolean onlyMeasures) {
+        isMeasuring = onlyMeasures;
+        if (state == State.DONE) {
+            knownCount = count();
+        }
+        if (sortedRows == null) {
+            start();
+        } else {
             state = State.SORTED;
             sortedPosition = 0;
-            sortedRows = null;
-            return null;
         }
-        cursor.open(query.range(), revision);
-        boolean sorted = query.isSorted() && !query.countOnly;
-        state = sorted ? State.COLLECTING : State.ROWS;
-        sortedRows = sorted ? new SortedRows(space) : null;
-        sortedPosition = 0;
-        return null;
+    }
+
+    private long countWithoutScan(long atRevision) {
+        long count = counter.count(query.range(), atRevision);
+        boolean mayBePage = count < 0 && pageCounts != null && !query.range().isSingleKey();
+        return mayBePage ? pageCounts.count(query.range(), atRevision) : count;
     }
 
     /** In a probe, instead of {@link #open}: what that and the first slice read. */
@@ -112,7 +168,7 @@ public final class RangeScan implements SlicedRead {
 
     /** Likewise for {@link #runNested}. */
     void fetchWhole() {
-        fetchFromStart(Integer.MAX_VALUE, Integer.MAX_VALUE, true);
+        fetchFromStart(Integer.MAX_VALUE, limits.wholeReplyLength(), true);
     }
 
     private void fetchFromStart(int rows, int bytes, boolean isWhole) {
@@ -122,7 +178,7 @@ public final class RangeScan implements SlicedRead {
             return;
         }
         knownCount = 0; // unless the count proves to be unknown
-        space.prefetcher.probe.attempt(() -> knownCount = counter.count(range, at));
+        space.prefetcher.probe.attempt(() -> knownCount = countWithoutScan(at));
         if (!query.countOnly || knownCount < 0) {
             long wanted = query.isSorted() ? query.sortedRowsWanted() : query.pairLimit;
             prefetcher
@@ -140,7 +196,11 @@ public final class RangeScan implements SlicedRead {
         if (state == State.ROWS || state == State.COLLECTING) {
             long wanted =
                     state == State.ROWS ? query.pairLimit - matched : query.sortedRowsWanted() - sortedRows.count();
-            prefetcher.of(query, revision, wanted, knownCount >= 0, false);
+            if (hasHeld && !query.keysOnly) {
+                fetchVersion(held.modRevision, held.modSubRevision);
+            }
+            long wholeRevision = changeCount == KeySpace.ALL_CHANGES ? revision : revision - 1;
+            prefetcher.of(query, wholeRevision, wanted, knownCount >= 0, false).measuring(isMeasuring);
             cursor.fetchResumed(prefetcher, limits.scanRowsPerSlice(), bytes);
         } else if (state == State.SORTED && sortedRows != null) {
             fetchSorted(space.prefetcher, bytes);
@@ -151,12 +211,34 @@ public final class RangeScan implements SlicedRead {
         long end = Math.min(sortedRows.count(), query.pairLimit);
         end = Math.min(end, (long) sortedPosition + limits.scanRowsPerSlice());
         for (int i = sortedPosition; i < end && !lookups.isExhausted(); i++) {
-            int position = i;
-            lookups.probe.attempt(() -> lookups.version(sortedRows.main(position), sortedRows.sub(position)));
+            fetchVersion(sortedRows.main(i), sortedRows.sub(i));
             if (!query.keysOnly && lookups.valueBytes() >= lookups.lead(bytes)) {
                 return;
             }
         }
+    }
+
+    private void fetchVersion(long main, int sub) {
+        Prefetcher lookups = space.prefetcher;
+        if (isMeasuring || query.keysOnly) {
+            lookups.probe.attempt(() -> lookups.header(main, sub));
+        } else {
+            lookups.probe.attempt(() -> lookups.version(main, sub));
+        }
+    }
+
+    /** The keys in the range, once the scan is done. */
+    long count() {
+        return knownCount >= 0 ? knownCount : rowsSeen;
+    }
+
+    /** Whether the limit has left pairs out, once the scan is done. */
+    boolean hasMore() {
+        return more;
+    }
+
+    long rowsSeen() {
+        return rowsSeen;
     }
 
     /** Sets the callback that recycles the scan when it is closed. */
@@ -186,9 +268,13 @@ public final class RangeScan implements SlicedRead {
         int at = reply.beginRange(query.correlationId, headerRevision, false);
         frameRows = 0;
         if (!step(reply, bytes, limits.scanRowsPerSlice())) {
-            reply.error(ErrorCode.RESOURCE_EXHAUSTED, TOO_MANY_TO_SORT, query.correlationId, headerRevision, true);
+            byte[] text = TOO_MANY_TO_SORT.getBytes(StandardCharsets.US_ASCII);
+            reply.error(ErrorCode.RESOURCE_EXHAUSTED, text, query.correlationId, headerRevision, true);
         } else if (state == State.DONE) {
-            endRange(reply, at);
+            reply.endRange(at, frameRows, count(), more, false);
+            if (more && count() > limits.scanRowsPerSlice()) {
+                pageCounts.remember(query.range(), revision, count());
+            }
         } else if (frameRows > 0) {
             reply.endRange(at, frameRows, 0, false, true);
         } else {
@@ -212,26 +298,24 @@ public final class RangeScan implements SlicedRead {
         }
     }
 
-    /** Writes all of the range as one part of a transaction's reply. */
-    void runNested(ReplyEncoder reply, YieldHook yieldHook) {
+    /** Writes the range that the sequence is on as one part of a transaction's reply, until that reply is cut. */
+    void runNested(MessageSequence request, ReplyEncoder reply, YieldHook yieldHook) {
         int at = reply.beginRange(0, headerRevision, true);
+        reply.sources.addRange(at, request, revision, query.revision <= 0 ? space.changeCount() : changeCount);
+        isNested = true;
         frameRows = 0;
-        while (state != State.DONE) {
+        while (state != State.DONE && !reply.isCut()) {
             if (!step(reply, BYTES_PER_YIELD, ROWS_PER_YIELD)) {
-                reply.overflow();
+                reply.abandon(TOO_MANY_TO_SORT);
                 return;
             }
             yieldHook.run();
         }
-        endRange(reply, at);
-    }
-
-    private void endRange(ReplyEncoder reply, int at) {
-        reply.endRange(at, frameRows, knownCount >= 0 ? knownCount : rowsSeen, more, false);
+        reply.endRange(at, frameRows, state == State.DONE ? count() : knownCount, more, false);
     }
 
     /** Continues for about this many bytes and rows; false if the sort budget is exhausted, which ends the scan. */
-    private boolean step(ReplyEncoder reply, int bytes, int rows) {
+    boolean step(ReplyEncoder reply, int bytes, int rows) {
         int bytesEnd = bytes > Integer.MAX_VALUE - reply.length() ? Integer.MAX_VALUE : reply.length() + bytes;
         if (suspended) {
             cursor.resume();
@@ -247,7 +331,7 @@ public final class RangeScan implements SlicedRead {
                 sort(reply, bytesEnd, rows);
             }
             case SORTING -> sort(reply, bytesEnd, rows);
-            case SORTED -> deliverSorted(reply, bytesEnd);
+            case SORTED -> deliverSorted(reply, bytesEnd, rows);
             case DONE -> throw new IllegalStateException("the scan has ended");
         }
         return true;
@@ -256,15 +340,11 @@ public final class RangeScan implements SlicedRead {
     private void deliver(ReplyEncoder reply, int bytesEnd, int rows) {
         for (int seen = 0; seen < rows && reply.length() < bytesEnd; seen++) {
             int result = cursor.next(rows - seen);
-            if (result == RowCursor.END) {
-                state = State.DONE;
-                return;
-            }
             if (result == RowCursor.PAUSED) {
                 break;
             }
-            rowsSeen++;
-            if (reply.isOverflowed() || (onRow(reply) && knownCount >= 0)) {
+            if (result == RowCursor.END || (onRow(reply) && knownCount >= 0)) {
+                writeHeld(reply);
                 state = State.DONE;
                 return;
             }
@@ -277,6 +357,7 @@ public final class RangeScan implements SlicedRead {
 
     /** Returns true when no further row will be delivered. */
     private boolean onRow(ReplyEncoder reply) {
+        rowsSeen++;
         KeyRecord row = cursor.row();
         if (more || query.countOnly || !query.accepts(row.modRevision, row.createRevision)) {
             return more;
@@ -286,13 +367,31 @@ public final class RangeScan implements SlicedRead {
             return true;
         }
         matched++;
-        frameRows++;
+        writeHeld(reply);
+        hasHeld = true;
+        held.createRevision = row.createRevision;
+        held.modRevision = row.modRevision;
+        held.modSubRevision = row.modSubRevision;
+        held.version = row.version;
+        held.lease = query.omitsLease() ? 0 : row.lease;
         if (query.keysOnly) {
-            encodeKey(reply, cursor.keyBuffer(), cursor.keyOffset(), cursor.keyLength(), row);
-        } else {
-            reply.keyValue(space.content(row.modRevision, row.modSubRevision, content), row.modRevision);
+            heldKeyLength = cursor.keyLength();
+            heldKey.putBytes(0, cursor.keyBuffer(), cursor.keyOffset(), heldKeyLength);
         }
         return false;
+    }
+
+    private void writeHeld(ReplyEncoder reply) {
+        if (!hasHeld || (isNested && !reply.takesPair())) {
+            return;
+        }
+        hasHeld = false;
+        frameRows++;
+        if (query.keysOnly) {
+            reply.keyOnly(heldKey, 0, heldKeyLength, held.createRevision, held.modRevision, held.version, held.lease);
+        } else {
+            space.writePair(held.modRevision, held.modSubRevision, reply);
+        }
     }
 
     private boolean collect(int rows) {
@@ -331,19 +430,21 @@ public final class RangeScan implements SlicedRead {
         if (state == State.SORTING && sortedRows.sort(steps)) {
             state = State.SORTED;
             if (!space.prefetcher.probe.isCold()) { // or else after a probe
-                deliverSorted(reply, bytesEnd);
+                deliverSorted(reply, bytesEnd, steps);
             }
         }
     }
 
-    private void deliverSorted(ReplyEncoder reply, int bytesEnd) {
+    private void deliverSorted(ReplyEncoder reply, int bytesEnd, int rows) {
         long total = sortedRows == null ? 0 : Math.min(sortedRows.count(), query.pairLimit);
-        while (sortedPosition < total && reply.length() < bytesEnd && !reply.isOverflowed()) {
+        long end = Math.min(total, (long) sortedPosition + rows);
+        while (sortedPosition < end && reply.length() < bytesEnd && (!isNested || reply.takesPair())) {
             long main = sortedRows.main(sortedPosition);
-            space.content(main, sortedRows.sub(sortedPosition), content);
+            int sub = sortedRows.sub(sortedPosition);
             sortedPosition++;
             frameRows++;
             if (query.keysOnly) {
+                space.header(main, sub, content);
                 reply.keyOnly(
                         content.buffer(),
                         content.keyOffset(),
@@ -353,17 +454,12 @@ public final class RangeScan implements SlicedRead {
                         content.version(),
                         query.omitsLease() ? 0 : content.lease());
             } else {
-                reply.keyValue(content, main);
+                space.writePair(main, sub, reply);
             }
         }
-        if (sortedPosition >= total || reply.isOverflowed()) {
+        if (sortedPosition >= total) {
             state = State.DONE;
         }
-    }
-
-    private void encodeKey(ReplyEncoder reply, DirectBuffer key, int offset, int length, KeyRecord row) {
-        long lease = query.omitsLease() ? 0 : row.lease;
-        reply.keyOnly(key, offset, length, row.createRevision, row.modRevision, row.version, lease);
     }
 
     private void suspend() {

@@ -2,8 +2,9 @@ package io.stele.machine.kv;
 
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.Slice;
 import io.stele.transport.ApiError;
-import io.stele.transport.ReplySplitter;
+import io.stele.transport.ReplyLengths;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AlarmItemEncoder;
 import io.stele.transport.codec.AlarmReplyEncoder;
@@ -32,6 +33,8 @@ import io.stele.transport.codec.OpenSessionReplyEncoder;
 import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.PutReplyEncoder;
 import io.stele.transport.codec.RangeReplyEncoder;
+import io.stele.transport.codec.ReplyFlagsEncoder;
+import io.stele.transport.codec.SnapshotReplyEncoder;
 import io.stele.transport.codec.TimingsEncoder;
 import io.stele.transport.codec.TxnReplyEncoder;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +48,9 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Builds the reply to one request: a sequence of messages in a buffer that grows and is used again. The owner resets
  * it, lets the state machine write, and sends {@link #buffer} up to {@link #length}; a length of 0 is nothing to send.
+ *
+ * <p>The reply to a write or a transaction takes no further pairs once it is long. It is then {@linkplain #isCut cut}:
+ * the owner must not send the buffer, but expand its {@link #outline}.
  */
 public final class ReplyEncoder {
     /** One lease of a list of all. */
@@ -54,8 +60,10 @@ public final class ReplyEncoder {
     /** A buffer that has grown beyond this is released when the next reply starts. */
     private static final int KEPT_LENGTH = 8 * 1024 * 1024;
 
-    private static final byte[] TOO_LONG =
-            "stele: the reply is too long; read the keys in ranges (limit: 20 MiB)".getBytes(StandardCharsets.US_ASCII);
+    /** A list of users or roles is built in one piece, and may have to wait whole for its client. */
+    private static final int NAMES_LENGTH_MAX = 20 * 1024 * 1024;
+
+    private static final String TOO_MANY_NAMES = "stele: the list of users or roles exceeds the limit of 20 MiB";
 
     private static final byte[] NO_BYTES = new byte[0];
 
@@ -82,11 +90,19 @@ public final class ReplyEncoder {
     private final KeyValueEncoder keyValue = new KeyValueEncoder();
     private final EnumMap<ApiError, byte[]> errorTexts = new EnumMap<>(ApiError.class);
 
+    final ReplyOutline sources = new ReplyOutline();
+
     private MutableDirectBuffer buffer = new ExpandableDirectByteBuffer(FIRST_LENGTH);
     private int position;
-    private int lengthMax = Integer.MAX_VALUE;
-    private boolean overflowed;
-    private int longestValueLength;
+    private int wholeLength = Integer.MAX_VALUE;
+    private boolean isCut;
+
+    /** Why the reply cannot be built; null if it can. */
+    private String failure;
+
+    /** While not null, items are added to this and not written. */
+    private ReplyLengths measured;
+
     private long raftTerm;
 
     /** Starts a reply. */
@@ -94,14 +110,15 @@ public final class ReplyEncoder {
         if (buffer.capacity() > KEPT_LENGTH) {
             buffer = new ExpandableDirectByteBuffer(FIRST_LENGTH);
         }
-        position = 0;
-        overflowed = false;
-        longestValueLength = 0;
+        clear();
     }
 
-    /** Of the values written since the last reset. */
-    public int longestValueLength() {
-        return longestValueLength;
+    private void clear() {
+        position = 0;
+        isCut = false;
+        failure = null;
+        measured = null;
+        sources.clear();
     }
 
     /** The term that replies carry from now on. */
@@ -178,37 +195,89 @@ public final class ReplyEncoder {
         position = closeSessionReply.limit();
     }
 
-    public void lengthMax(int length) {
-        lengthMax = length;
+    /** Sets the length from which {@link #takesPair} cuts the reply. */
+    public void wholeLength(int length) {
+        wholeLength = length;
     }
 
-    /** Whether it has become too long, so that nothing more need be written. */
-    public boolean isOverflowed() {
-        return overflowed;
+    /** Whether a reply that is built in one piece may get another pair. If not, it is cut from now on. */
+    public boolean takesPair() {
+        isCut |= position >= wholeLength;
+        return !isCut;
     }
 
-    /** Abandons this reply: {@link #finish} will report an error. */
-    void overflow() {
-        overflowed = true;
+    /** Whether pairs were left out. */
+    public boolean isCut() {
+        return isCut;
     }
 
-    /** Replaces a reply that grew too long by an error, which says that the request was applied. */
+    /** Whether {@link #outline} can stand for this reply: it is cut, or has pairs that the history has too. */
+    public boolean hasOutline() {
+        return isCut || !sources.isEmpty();
+    }
+
+    /** The reply as a {@link ReplyOutline}. */
+    public DirectBuffer outline() {
+        return sources.merge(buffer, position);
+    }
+
+    /** Has the items that follow measured and not written, until the next reset; null ends that. */
+    void measure(ReplyLengths into) {
+        measured = into;
+    }
+
+    /** Null unless items are being measured. */
+    ReplyLengths measured() {
+        return measured;
+    }
+
+    /** Whether the reply cannot be built, so that nothing more need be written. */
+    public boolean isAbandoned() {
+        return failure != null;
+    }
+
+    /** Abandons this reply: {@link #finish} will report an error with this text. */
+    void abandon(String text) {
+        failure = text;
+        isCut = true;
+    }
+
+    /** Replaces an abandoned reply by its error. */
     public void finish(long correlationId, long revision) {
-        if (overflowed) {
-            error(ErrorCode.RESOURCE_EXHAUSTED, TOO_LONG, correlationId, revision, false);
-            errorReply.flags().clear().applied(true);
+        if (failure != null) {
+            exhausted(failure, correlationId, revision);
         }
     }
 
-    /** Replaces a complete reply that is too long for its recipient by the same error. */
-    public void giveUp(long revision) {
-        overflow();
-        finish(ReplySplitter.correlationId(buffer, 0), revision);
+    /** Replaces the reply so far with an error which says that the request was applied, but hit a limit. */
+    public void exhausted(String text, long correlationId, long revision) {
+        error(ErrorCode.RESOURCE_EXHAUSTED, text.getBytes(StandardCharsets.UTF_8), correlationId, revision, false);
+        errorReply.flags().clear().applied(true);
+    }
+
+    /** Appends encoded messages. */
+    public void append(DirectBuffer messages, int offset, int length) {
+        buffer.putBytes(position, messages, offset, length);
+        position += length;
+    }
+
+    /** Sets whether more frames follow the one in the buffer. */
+    public void partial(boolean value) {
+        int at = MessageHeaderEncoder.ENCODED_LENGTH + PutReplyEncoder.flagsEncodingOffset();
+        buffer.putByte(at, ReplyFlagsEncoder.partial(buffer.getByte(at), value));
+    }
+
+    /** One piece of a snapshot; {@code remainingBytes} is 0 for the last. */
+    public void snapshot(long correlationId, long revision, long remainingBytes, Slice piece) {
+        SnapshotReplyEncoder encoder = new SnapshotReplyEncoder().wrapAndApplyHeader(buffer, position, header);
+        encoder.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
+        encoder.remainingBytes(remainingBytes).flags().clear().partial(remainingBytes > 0);
+        position =
+                encoder.putData(piece.buffer(), piece.offset(), piece.length()).limit();
     }
 
     void error(ErrorCode code, byte[] text, long correlationId, long revision, boolean notApplied) {
-        position = 0;
-        overflowed = false;
+        clear();
         errorReply.wrapAndApplyHeader(buffer, 0, header);
         errorReply
                 .correlationId(correlationId)
@@ -370,7 +439,7 @@ public final class ReplyEncoder {
     }
 
     public void authName(byte[] name) {
-        if (hasCapacity(name.length)) {
+        if (takesName(name.length)) {
             authName.wrapAndApplyHeader(buffer, position, header);
             authName.putName(name, 0, name.length);
             position = authName.limit();
@@ -378,7 +447,7 @@ public final class ReplyEncoder {
     }
 
     public void authPermission(byte type, byte[] key, byte[] rangeEnd) {
-        if (hasCapacity(key.length + rangeEnd.length)) {
+        if (takesName(key.length + rangeEnd.length)) {
             authPermission.wrapAndApplyHeader(buffer, position, header);
             authPermission.permission(PermissionType.get(type));
             authPermission.putKey(key, 0, key.length).putRangeEnd(rangeEnd, 0, rangeEnd.length);
@@ -387,6 +456,10 @@ public final class ReplyEncoder {
     }
 
     public void leaseItem(long leaseId) {
+        if (measured != null) {
+            measured.addLease(leaseId);
+            return;
+        }
         leaseItem.wrapAndApplyHeader(buffer, position, header);
         leaseItem.leaseId(leaseId);
         position = leaseItem.limit();
@@ -429,37 +502,42 @@ public final class ReplyEncoder {
     }
 
     /** A pair whose content lies in the page store. */
-    public void keyValue(RevisionView content, long modRevision) {
-        if (hasCapacity(content.keyLength() + content.valueLength())) {
-            longestValueLength = Math.max(longestValueLength, content.valueLength());
-            keyValue.wrapAndApplyHeader(buffer, position, header);
-            keyValue.createRevision(content.createRevision()).modRevision(modRevision);
-            keyValue.version(content.version()).lease(content.lease());
-            keyValue.putKey(content.buffer(), content.keyOffset(), content.keyLength());
-            keyValue.putValue(content.buffer(), content.valueOffset(), content.valueLength());
-            position = keyValue.limit();
-        }
+    void keyValue(RevisionView content, long modRevision) {
+        keyValue.wrapAndApplyHeader(buffer, position, header);
+        keyValue.createRevision(content.createRevision()).modRevision(modRevision);
+        keyValue.version(content.version()).lease(content.lease());
+        keyValue.putKey(content.buffer(), content.keyOffset(), content.keyLength());
+        keyValue.putValue(content.buffer(), content.valueOffset(), content.valueLength());
+        position = keyValue.limit();
     }
 
     /** A pair without its value. */
     public void keyOnly(
             DirectBuffer key, int offset, int length, long createRevision, long modRevision, long version, long lease) {
-        if (hasCapacity(length)) {
-            keyValue.wrapAndApplyHeader(buffer, position, header);
-            keyValue.createRevision(createRevision).modRevision(modRevision);
-            keyValue.version(version).lease(lease);
-            keyValue.putKey(key, offset, length).putValue(NO_BYTES, 0, 0);
-            position = keyValue.limit();
+        if (measured != null) {
+            measured.addPair(length, 0, createRevision, modRevision, version, lease);
+            return;
+        }
+        keyValue.wrapAndApplyHeader(buffer, position, header);
+        keyValue.createRevision(createRevision).modRevision(modRevision);
+        keyValue.version(version).lease(lease);
+        keyValue.putKey(key, offset, length).putValue(NO_BYTES, 0, 0);
+        position = keyValue.limit();
+    }
+
+    /** A key that is attached to a lease. */
+    public void key(DirectBuffer key, int offset, int length) {
+        if (measured == null) {
+            keyOnly(key, offset, length, 0, 0, 0, 0);
+        } else {
+            measured.addKey(length);
         }
     }
 
-    /** A bare key. */
-    void key(DirectBuffer key, int offset, int length) {
-        keyOnly(key, offset, length, 0, 0, 0, 0);
-    }
-
-    private boolean hasCapacity(int length) {
-        overflowed |= position + (long) length + MessageHeaderEncoder.ENCODED_LENGTH * 8 > lengthMax;
-        return !overflowed;
+    private boolean takesName(int length) {
+        if (position + length > NAMES_LENGTH_MAX) {
+            abandon(TOO_MANY_NAMES);
+        }
+        return failure == null;
     }
 }

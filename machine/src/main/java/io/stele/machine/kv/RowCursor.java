@@ -38,6 +38,7 @@ public final class RowCursor {
 
     private KeyRange range;
     private long revision;
+    private int changeCount;
     private boolean liveOn;
     private boolean hasTombstone;
     /** Which cursor is at the smallest key: {@link #LIVE} or {@link #TOMBSTONE}. No key is in both trees. */
@@ -59,8 +60,19 @@ public final class RowCursor {
     public void open(KeyRange newRange, long atRevision) {
         range = newRange;
         revision = atRevision;
+        changeCount = KeySpace.ALL_CHANGES;
         onRow = false;
         seek(newRange.buffer(), newRange.keyOffset(), newRange.keyLength());
+    }
+
+    /** Likewise for the state after the first changes of a revision, and without reading: {@link #resume} follows. */
+    void openSuspended(KeyRange newRange, long atRevision, int visibleChanges) {
+        range = newRange;
+        revision = atRevision;
+        changeCount = visibleChanges;
+        onRow = false;
+        keyLength = range.keyLength();
+        resumeKey.putBytes(0, range.buffer(), range.keyOffset(), keyLength);
     }
 
     /** Saves the position: after the current row, or where the cursor paused. */
@@ -146,10 +158,11 @@ public final class RowCursor {
         takeHeadKey();
         if (head == TOMBSTONE) {
             TombstoneDescriptor.decode(tombstoneCursor.value(), row);
-            return space.findOlder(row, revision, content);
+            return space.findOlder(row, revision, changeCount, content);
         }
         KeyDescriptor.decode(liveCursor.value(), row);
-        return row.modRevision <= revision || space.findOlder(row, revision, content);
+        return !VersionChain.isAfter(row.modRevision, row.modSubRevision, revision, changeCount)
+                || space.findOlder(row, revision, changeCount, content);
     }
 
     private void takeHeadKey() {
@@ -190,7 +203,7 @@ public final class RowCursor {
         boolean empty = range.isEmptyRange();
         liveOn = !empty && liveCursor.seek(key, offset, length) && isInRange(liveCursor.key());
         hasTombstone = !empty
-                && revision < space.revision()
+                && (revision < space.revision() || changeCount != KeySpace.ALL_CHANGES)
                 && tombstoneCursor.seek(key, offset, length)
                 && isInRange(tombstoneCursor.key());
     }

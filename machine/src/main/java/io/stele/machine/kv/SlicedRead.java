@@ -1,6 +1,7 @@
 package io.stele.machine.kv;
 
 import io.stele.storage.page.Fetch;
+import io.stele.transport.ReplyLengths;
 
 /** A read whose reply is built in slices, while the state machine keeps applying between them. */
 public interface SlicedRead extends AutoCloseable {
@@ -13,6 +14,19 @@ public interface SlicedRead extends AutoCloseable {
     /** Whether {@link #next} can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
     default boolean fetch(Fetch fetch, int bytes) {
         return true;
+    }
+
+    /**
+     * Goes back to the first item, of a read that has written at least one. {@code isMeasuring}: the items will only be
+     * measured, so their values are not needed. Only {@link MeasuredRead} calls it.
+     */
+    default void rewind(boolean isMeasuring) {
+        throw new UnsupportedOperationException("this read is not measured from outside");
+    }
+
+    /** What the reply will contain, from the moment that it has been measured; otherwise null. */
+    default ReplyLengths lengths() {
+        return null;
     }
 
     boolean isDone();

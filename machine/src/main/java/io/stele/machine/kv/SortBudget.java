@@ -5,15 +5,19 @@ package io.stele.machine.kv;
  * thousand of them.
  */
 public final class SortBudget {
+    private final int rowsMax;
     private int free;
+    private boolean hasRefused;
 
     public SortBudget(int rowsMax) {
+        this.rowsMax = rowsMax;
         free = rowsMax;
     }
 
     /** Takes one row from the budget; false if it is exhausted. */
     public boolean take() {
         if (free == 0) {
+            hasRefused = true;
             return false;
         }
         free--;
@@ -22,5 +26,17 @@ public final class SortBudget {
 
     public void giveBack(int rows) {
         free += rows;
+    }
+
+    /** The memory that the taken rows need, without the slack of their buffers. */
+    public long takenBytes() {
+        return (long) (rowsMax - free) * SortedRows.BYTES_PER_ROW;
+    }
+
+    /** Whether a row was refused since the last call. */
+    public boolean takeRefusal() {
+        boolean result = hasRefused;
+        hasRefused = false;
+        return result;
     }
 }

@@ -12,6 +12,9 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class SortedRows {
     private static final int ROW_LENGTH = 24;
+    /** A row, and its place in the two orders. */
+    static final int BYTES_PER_ROW = ROW_LENGTH + 2 * Integer.BYTES;
+
     private static final int SUB = 8;
     private static final int SORT_KEY = 16;
 

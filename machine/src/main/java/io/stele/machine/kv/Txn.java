@@ -253,7 +253,7 @@ public final class Txn {
         if (error != null) {
             throw new IllegalStateException("range was checked before: " + error);
         }
-        scan.runNested(reply, yieldHook);
+        scan.runNested(sequence, reply, yieldHook);
         scan.close();
     }
 

@@ -96,19 +96,29 @@ public final class VersionChain {
      * tombstone; else {@link #main()} and {@link #sub()} say where it is.
      */
     boolean find(long fromMain, int fromSub, long atRevision) {
+        return find(fromMain, fromSub, atRevision, KeySpace.ALL_CHANGES);
+    }
+
+    /** Whether a version was written after the first {@code changeCount} changes of a revision. */
+    static boolean isAfter(long main, int sub, long revision, int changeCount) {
+        return main > revision || (main == revision && sub >= changeCount);
+    }
+
+    /** Like {@link #find(long, int, long)}, for the state after the first {@code changeCount} changes of a revision. */
+    boolean find(long fromMain, int fromSub, long atRevision, int changeCount) {
         main = fromMain;
         sub = fromSub;
-        while (main > atRevision) {
+        while (isAfter(main, sub, atRevision, changeCount)) {
             if (!load(main, sub)) {
                 throw new IllegalStateException("revision " + main + "." + sub + " is missing");
             }
-            if (content.anchorMain() > atRevision) {
+            if (isAfter(content.anchorMain(), content.anchorSub(), atRevision, changeCount)) {
                 main = content.anchorMain();
                 sub = content.anchorSub();
             } else {
                 main = content.previousMain();
                 sub = content.previousSub();
-                if (main <= atRevision) {
+                if (!isAfter(main, sub, atRevision, changeCount)) {
                     return main != 0 && !content.isPreviousTombstone();
                 }
             }

@@ -13,6 +13,7 @@ import io.stele.machine.kv.SortBudget;
 import io.stele.machine.record.KeyBatch;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineLimits;
+import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
@@ -20,9 +21,13 @@ import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseLeasesRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
+import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Executes lease requests.
@@ -192,8 +197,24 @@ public final class LeaseOperations {
             keyCount = leases.encodeKeys(leaseId, reply);
             reply.endTimeToLive(at, keyCount);
         }
-        reply.finish(timeToLive.correlationId(), space.revision());
         return keyCount;
+    }
+
+    /**
+     * Opens a long time-to-live reply, given its head. The history does not record which keys a lease had, so the reply
+     * shows this member's state of now, which on a follower may be later than the head's.
+     */
+    public SlicedRead readKeys(DirectBuffer head, PageStore store, int keysPerSlice) {
+        var asked = new LeaseTimeToLiveReplyDecoder().wrapAndApplyHeader(head, 0, new MessageHeaderDecoder());
+        long granted = leases.ttl(asked.leaseId());
+        UnsafeBuffer current = new UnsafeBuffer(head);
+        new LeaseTimeToLiveReplyEncoder()
+                .wrap(current, MessageHeaderDecoder.ENCODED_LENGTH)
+                .revision(space.revision())
+                .kvCount(leases.keyCount(asked.leaseId()))
+                .ttl(Math.min(granted, asked.ttl()))
+                .grantedTtl(Math.max(granted, 0));
+        return new LeaseKeys(current, store.pin(), keysPerSlice);
     }
 
     /** Opens a scan of all leases, without reading any yet. */

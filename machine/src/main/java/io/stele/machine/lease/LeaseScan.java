@@ -111,6 +111,12 @@ final class LeaseScan implements SlicedRead {
     }
 
     @Override
+    public void rewind(boolean isMeasuring) {
+        deliveredCount = 0;
+        state = State.DELIVERING;
+    }
+
+    @Override
     public boolean isDone() {
         return state == State.DONE;
     }

@@ -16,11 +16,15 @@ public final class MachineLimits {
     /** The minimum lease TTL in seconds. Must be the same on all members, because it affects apply. */
     public static final long LEASE_TTL_MIN = 2;
 
+    /** A slice of a long reply ends with the item that reaches this length. */
+    public static final int SLICE_LENGTH = 128 * 1024;
+
     private int requestLengthMax = 1536 * 1024;
     private int txnOperationsMax = 128;
     private int sessionsMax = 1024;
     private long leasesMax = 4_000_000;
-    private int replyLengthMax = 64 * 1024 * 1024;
+    private int wholeReplyLength = SLICE_LENGTH;
+    private int sessionReplyLength = 64 * 1024 * 1024;
     private int scanRowsPerSlice = 4096;
     private int sortedRowsMax = 4 * 1024 * 1024;
     private int countedChangesMax = 8192;
@@ -57,9 +61,18 @@ public final class MachineLimits {
         return this;
     }
 
-    /** Bytes of a reply that has to be built in one piece: to a transaction, or to a deletion with previous pairs. */
-    public MachineLimits replyLengthMax(int length) {
-        replyLengthMax = length;
+    /** The length from which the reply to a write or a transaction is cut, and sent in slices. Affects no result. */
+    public MachineLimits wholeReplyLength(int length) {
+        wholeReplyLength = length;
+        return this;
+    }
+
+    /**
+     * The length beyond which a session records a reply as an error, and not as too long to keep. A retry gets the same
+     * answer for both, but the digests differ, so it must be the same on all members and stay as in release 0.4.0.
+     */
+    public MachineLimits sessionReplyLength(int length) {
+        sessionReplyLength = length;
         return this;
     }
 
@@ -152,8 +165,12 @@ public final class MachineLimits {
         return leasesMax;
     }
 
-    public int replyLengthMax() {
-        return replyLengthMax;
+    public int wholeReplyLength() {
+        return wholeReplyLength;
+    }
+
+    public int sessionReplyLength() {
+        return sessionReplyLength;
     }
 
     public int scanRowsPerSlice() {

@@ -115,6 +115,7 @@ class RangeScanTest {
     void shouldEndASliceThatFindsNothingForLong() {
         load();
         fixture.ask(Request.deleteRange("\0", "\0"));
+        fixture.ask(Request.put("zzz", "0"));
         long revision = fixture.machine().revision();
         fixture.ask(Request.put("zzz", "1"));
         SlicedRead scan = fixture.startRead(Request.rangeAt("\0", "\0", revision), 1000);

@@ -7,17 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 final class ReplyEncoderTest {
     @Test
-    void shouldReportAWriteWithAnOverlongReplyAsApplied() {
+    void shouldReportAWriteWithAnAbandonedReplyAsApplied() {
         ReplyEncoder reply = new ReplyEncoder();
         reply.reset();
-        reply.lengthMax(1_000);
+
         reply.put(7, 3, false);
-        reply.keyOnly(new UnsafeBuffer(new byte[2_000]), 0, 2_000, 2, 2, 1, 0);
+        reply.abandon(RangeScan.TOO_MANY_TO_SORT);
         reply.finish(7, 3);
         ErrorReplyDecoder error = new ErrorReplyDecoder();
         error.wrapAndApplyHeader(reply.buffer(), 0, new MessageHeaderDecoder());

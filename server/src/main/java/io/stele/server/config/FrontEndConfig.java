@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.FaceSettings;
 import java.util.List;
 
@@ -10,12 +11,14 @@ import java.util.List;
  * @param listenHttpUrls HTTP-only listeners; if there are any, the client listeners do not serve HTTP/1.1
  * @param listenMetricsUrls additional listeners for health checks and metrics
  * @param snapshotFormat what the Snapshot call of etcd's API returns
+ * @param connectionsPerAddressMax the limit of client connections from one address
  */
 public record FrontEndConfig(
         FaceSettings settings,
         List<ListenUrl> listenHttpUrls,
         List<ListenUrl> listenMetricsUrls,
-        SnapshotFormat snapshotFormat) {
+        SnapshotFormat snapshotFormat,
+        int connectionsPerAddressMax) {
     public static final FrontEndConfig DEFAULT = new FrontEndConfig(FaceSettings.DEFAULT, List.of(), List.of());
 
     static final int BCRYPT_COST_MIN = 4;
@@ -25,7 +28,24 @@ public record FrontEndConfig(
         this(settings, listenHttpUrls, listenMetricsUrls, SnapshotFormat.STELE);
     }
 
+    public FrontEndConfig(
+            FaceSettings settings,
+            List<ListenUrl> listenHttpUrls,
+            List<ListenUrl> listenMetricsUrls,
+            SnapshotFormat snapshotFormat) {
+        this(
+                settings,
+                listenHttpUrls,
+                listenMetricsUrls,
+                snapshotFormat,
+                ClientLinkContext.CONNECTIONS_MAX_DEFAULT / 2);
+    }
+
     public FrontEndConfig {
+        if (connectionsPerAddressMax < 1) {
+            throw new ConfigException(
+                    "--max-connections-per-address must be at least 1, got " + connectionsPerAddressMax);
+        }
         listenHttpUrls = List.copyOf(listenHttpUrls);
         listenMetricsUrls = List.copyOf(listenMetricsUrls);
         int cost = settings.bcryptCost();

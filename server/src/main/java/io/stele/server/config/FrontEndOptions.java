@@ -32,6 +32,14 @@ final class FrontEndOptions {
     private long maxConcurrentStreams;
 
     @Option(
+            names = "--max-connections-per-address",
+            defaultValue = "5000",
+            paramLabel = "N",
+            description = "Maximum number of client connections from one IP address, out of the member's 10000"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private int connectionsPerAddressMax;
+
+    @Option(
             names = "--grpc-keepalive-min-time",
             defaultValue = "5s",
             paramLabel = "DURATION",
@@ -131,7 +139,8 @@ final class FrontEndOptions {
                 settings,
                 urls("--listen-client-http-urls", listenHttpUrls),
                 urls("--listen-metrics-urls", listenMetricsUrls),
-                snapshotFormat());
+                snapshotFormat(),
+                connectionsPerAddressMax);
     }
 
     private SnapshotFormat snapshotFormat() {

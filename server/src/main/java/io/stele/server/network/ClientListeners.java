@@ -12,7 +12,6 @@ import io.stele.transport.client.PortSecurity;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEnd;
 import io.stele.transport.frontend.FrontEndContext;
-import io.stele.transport.platform.DirectMemory;
 import io.stele.transport.tls.TlsContext;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -29,11 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientListeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
-    /** Minimum memory for partly received native requests; raised to hold several of the longest requests. */
-    private static final long PARTIAL_BYTES_MIN = DirectMemory.budget(64 * 1024 * 1024);
-
-    private static final long QUEUED_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
-
+    /** The memory for partly received native requests holds at least this many of the longest. */
     private static final int PARTIAL_REQUESTS_MIN = 5;
 
     private final ServerConfig config;
@@ -72,10 +67,12 @@ public final class ClientListeners implements AutoCloseable {
 
     /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
     public ClientLinkContext context(long clusterId, long memberId) {
+        long shareBytes = context.memory().shareBytes();
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
-                .partialBytesMax(Math.max(PARTIAL_BYTES_MIN, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
-                .queueBytesMax(QUEUED_BYTES_MAX)
+                .partialBytesMax(Math.max(shareBytes, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
+                .queueBytesMax(shareBytes)
+                .connectionsPerAddressMax(config.frontEnds().connectionsPerAddressMax())
                 .socketsMax(DescriptorBudget.clientSockets(
                         ClientLinkContext.CONNECTIONS_MAX_DEFAULT,
                         !config.frontEnds().listenMetricsUrls().isEmpty()))

@@ -245,6 +245,8 @@ final class ClusterOptions {
 
     /** With indexes, slices are short, so that faults and writes fall between them. */
     MachineLimits machineLimits(MachineLimits limits, int member) {
+        // Short enough, on most members, for ordinary replies to be cut and expanded from the history.
+        limits.wholeReplyLength((int) Prng.logUniform(prng.stream(Decision.OPTIONS, 64, member), 16, 16 * 1024));
         if (workload.hasIndexes) {
             SplittableRandom random = prng.stream(Decision.OPTIONS, 24, member);
             limits.indexSliceEntries((int) Prng.logUniform(random, 1, 50))

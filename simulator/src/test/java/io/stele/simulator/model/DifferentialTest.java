@@ -58,6 +58,7 @@ class DifferentialTest {
         MachineLimits limits = new MachineLimits()
                 .txnOperationsMax(OPERATIONS_MAX)
                 .scanRowsPerSlice(seed % 2 == 0 ? 3 : 4096)
+                .wholeReplyLength(new int[] {1, 200, MachineLimits.SLICE_LENGTH}[(int) (seed / 2 % 3)])
                 .countedChangesMax(seed % 3 == 0 ? 4 : 8192);
         Random random = new Random(seed);
         int keyCount = 10 + random.nextInt(200);

@@ -273,6 +273,12 @@ public final class BTree {
         return ValueReference.read(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
     }
 
+    /** The length of that value, which is not read. */
+    public int foundValueLength() {
+        int leaf = path.leaf();
+        return ValueReference.length(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+    }
+
     /** The {@link ValueSummary} of the entry that {@link #get} has just found; false if it has none. */
     public boolean foundSummary(Slice into) {
         int leaf = path.leaf();

@@ -629,7 +629,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     private void sweepOpen(long nowNs) {
         boolean writing = !writtenLengths.isEmpty();
-        if (writing && nowNs - lastWriteNs > context.writeStallTimeoutNs) {
+        if (writing && nowNs - lastWriteNs > context.stallNs(link.isQueueShort())) {
             // The socket is full, so a Goodbye could not be sent.
             link.goodbye(GoodbyeReason.SLOW_READER, channel, "the client stopped reading its responses");
             channel.close();

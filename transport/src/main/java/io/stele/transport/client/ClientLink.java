@@ -55,6 +55,16 @@ public interface ClientLink extends AutoCloseable {
         return false;
     }
 
+    /** The flow control of one reply; null if only its connection's queue paces it. */
+    default ReplyPace pace(long connectionId, long correlationId) {
+        return null;
+    }
+
+    /** The member's memory budget. The node asks for it once. */
+    default MemoryBudget memory() {
+        return new MemoryBudget(MemoryBudget.FULL_BYTES);
+    }
+
     /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}
 

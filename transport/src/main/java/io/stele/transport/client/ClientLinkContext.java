@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.transport.platform.DirectMemory;
 import io.stele.transport.platform.EarlySocket;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -37,6 +38,7 @@ public final class ClientLinkContext {
     Runnable wakeup = () -> {};
     Runnable localWakeup = () -> {};
     ByteBufAllocator localAllocator = ByteBufAllocator.DEFAULT;
+    MemoryBudget memory = new MemoryBudget(DirectMemory.limit());
     long clusterId;
     long memberId;
     String memberName = "default";
@@ -58,6 +60,7 @@ public final class ClientLinkContext {
     long tlsTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long frameTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long writeStallTimeoutNs = TimeUnit.SECONDS.toNanos(30);
+    long readerPauseNs = TimeUnit.MINUTES.toNanos(10);
     long idleTimeoutNs = TimeUnit.HOURS.toNanos(2);
 
     /** Listens on this address for all protocols. Port 0 picks a free one: see {@link NettyClientLink#ports}. */
@@ -220,10 +223,21 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /** How long replies may wait without the socket taking any bytes. */
+    /** How long replies may wait without the socket taking any bytes, whether or not others need their memory. */
     public ClientLinkContext writeStallTimeoutNs(long value) {
         writeStallTimeoutNs = value;
+        readerPauseNs = value;
         return this;
+    }
+
+    /** The member's memory budget. */
+    public MemoryBudget memory() {
+        return memory;
+    }
+
+    /** How long a client may read nothing: by default 10 minutes, or 30 s while the reply queues are filling up. */
+    long stallNs(boolean isQueueShort) {
+        return isQueueShort ? writeStallTimeoutNs : readerPauseNs;
     }
 
     /** How long a connection may be without input and without pending requests; 0 for no limit. */

@@ -5,6 +5,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
+import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -27,6 +28,9 @@ public final class LocalConnection implements Recipient {
     private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
 
     private final ArrayDeque<Tail> tails = new ArrayDeque<>();
+
+    /** By correlation ID, until the last frame of the reply. The node's thread reads it. */
+    private final ConcurrentHashMap<Long, ReplyPace> paces = new ConcurrentHashMap<>();
 
     private long id;
     private Caller lastCaller = Caller.ANONYMOUS;
@@ -89,6 +93,32 @@ public final class LocalConnection implements Recipient {
     /** Wakes the node for what was sent, once this thread has read all sockets that are ready. */
     public void flush() {
         loop.announceLater();
+    }
+
+    /** Paces the reply to a request. Call it before the request is sent, and {@link #unpace} if it is not. */
+    public void pace(long correlationId, ReplyPace pace) {
+        paces.put(correlationId, pace);
+    }
+
+    /** Call it when the reply's last frame has arrived. */
+    public void unpace(long correlationId) {
+        paces.remove(correlationId);
+    }
+
+    /** Lets the node send this many more bytes of a paced reply. */
+    public void allow(ReplyPace pace, long bytes) {
+        pace.allow(bytes);
+        link.context().localWakeup.run();
+    }
+
+    /** Has the node end a paced reply, now or when it begins. */
+    public void cancel(ReplyPace pace) {
+        pace.cancel();
+        link.context().localWakeup.run();
+    }
+
+    ReplyPace paceOf(long correlationId) {
+        return paces.get(correlationId);
     }
 
     /** Stops the delivery of replies, so that the node's queue for this connection fills. The last one stays in it. */

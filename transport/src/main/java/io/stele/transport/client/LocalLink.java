@@ -30,4 +30,7 @@ public interface LocalLink {
     default boolean areClientPortsOpen() {
         return true;
     }
+
+    /** The member's memory budget, which all threads share. */
+    MemoryBudget memory();
 }

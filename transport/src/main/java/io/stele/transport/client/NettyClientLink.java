@@ -82,6 +82,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     private volatile boolean requiresAuthentication;
 
+    private volatile boolean isQueueShort;
     private long acceptedBytes;
     private boolean isOwned;
     private boolean isClosed;
@@ -350,6 +351,21 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     @Override
+    public ReplyPace pace(long connectionId, long correlationId) {
+        return table.find(connectionId) instanceof LocalConnection local ? local.paceOf(correlationId) : null;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return context.memory;
+    }
+
+    /** Whether unsent replies took more than half of their limit at the last send. Thread-safe. */
+    boolean isQueueShort() {
+        return isQueueShort;
+    }
+
+    @Override
     public SharedPool sharedPool() {
         return sharedPool;
     }
@@ -405,6 +421,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         long totalBytes = acceptedBytes;
         for (NetworkLoop loop : loops) {
             totalBytes -= loop.flushedBytes();
+        }
+        if (isQueueShort != totalBytes > context.queueBytesMax / 2) {
+            isQueueShort = totalBytes > context.queueBytesMax / 2;
         }
         if (queuedBytes == 0) {
             return framed <= SMALL_REPLY_LENGTH || totalBytes == 0 || totalBytes + framed <= 2 * context.queueBytesMax;

@@ -6,11 +6,14 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.MemoryBudget;
+import io.stele.transport.client.ReplyPace;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedReplyEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
+import java.util.BitSet;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -52,6 +55,9 @@ public final class PeerConnections implements ClientLink {
     /** Parallel to {@link #members}: the member's boot ID, because request IDs restart with each boot. */
     private final LongArrayList bootIds = new LongArrayList();
 
+    /** The numbers of those boots that expand the outline of a long reply themselves. */
+    private final BitSet expanding = new BitSet();
+
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ForwardedReplyEncoder reply = new ForwardedReplyEncoder();
@@ -91,6 +97,28 @@ public final class PeerConnections implements ClientLink {
             bootIds.addLong(bootId);
         }
         return Long.MIN_VALUE | ((long) (number & PEER_MASK) << PEER_SHIFT) | (requestId & REQUEST_MASK);
+    }
+
+    /** Notes that the process behind this connection expands outlines. Releases before 0.5.0 do not. */
+    public void onExpandsOutlines(long connectionId) {
+        expanding.set((int) (connectionId >>> PEER_SHIFT) & PEER_MASK);
+    }
+
+    /** Whether an outline of this length may be sent in place of a long reply. */
+    public boolean takesOutline(long connectionId, int length) {
+        return isPeer(connectionId)
+                && expanding.get((int) (connectionId >>> PEER_SHIFT) & PEER_MASK)
+                && REPLY_HEADER_LENGTH + length <= peers.frameLengthMax();
+    }
+
+    @Override
+    public ReplyPace pace(long connectionId, long correlationId) {
+        return isPeer(connectionId) || connectionId == INTERNAL ? null : clients.pace(connectionId, correlationId);
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return clients.memory();
     }
 
     /** Whether it is the connection of a request that another member has forwarded. */

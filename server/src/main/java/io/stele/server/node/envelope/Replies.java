@@ -14,24 +14,16 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>Normally a reply goes straight into the link. When the link refuses it because the client reads too slowly, it
  * waits here, in order, with everything after it on that connection. A connection that lets more than
  * {@link #WAITING_BYTES_MAX} pile up is closed; when more than {@link #ALL_WAITING_BYTES_MAX} wait for all of them, the
- * one with the most is closed, which bounds memory and keeps serving the clients that read. Long lists never wait here:
- * they check {@link #hasCapacity} before reading their next slice.
- *
- * <p>Many callers may share a connection, such as all those of one gateway thread. A long reply must therefore not
- * cause it to be closed, and is sent only if {@link #hasPlaceFor} allows.
+ * one with the most is closed, which bounds memory and keeps serving the clients that read. Long replies never wait
+ * here: they check {@link #hasCapacity} before reading their next slice.
  */
 public final class Replies {
-    /** With long replies, no more than this is kept for one connection; the rest is for short ones. */
-    static final int LONG_WAITING_BYTES_MAX = 20 * 1024 * 1024;
 
     /** Replies kept for one connection that does not read. */
     static final int WAITING_BYTES_MAX = 24 * 1024 * 1024;
 
     /** A frame with one very long value is off the heap and counts as no more than this, or it could never wait. */
     static final int COUNTED_LENGTH_MAX = 9 * 1024 * 1024;
-
-    /** A reply longer than this counts as long. */
-    private static final int SHORT_REPLY_LENGTH = 1024;
 
     /** Bytes of replies kept for all connections together. */
     static final int ALL_WAITING_BYTES_MAX = 64 * 1024 * 1024;
@@ -96,15 +88,6 @@ public final class Replies {
         waitingBytes -= queue.bytes;
         queue.bytes = 0;
         queue.frames.clear();
-    }
-
-    /** Whether a reply of this length may be queued even if the client reads nothing. */
-    boolean hasPlaceFor(long connectionId, int length) {
-        if (length <= SHORT_REPLY_LENGTH) {
-            return true;
-        }
-        Waiting queue = waiting.isEmpty() ? null : waiting.get(connectionId);
-        return (queue == null ? 0 : queue.bytes) + length <= LONG_WAITING_BYTES_MAX;
     }
 
     /** Whether replies are already queued for the connection. */
@@ -175,7 +158,7 @@ public final class Replies {
         return slowClientsClosed;
     }
 
-    static int counted(int length) {
+    private static int counted(int length) {
         return Math.min(length, COUNTED_LENGTH_MAX);
     }
 

@@ -2,9 +2,12 @@ package io.stele.server.node.envelope;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.request.Effect;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
+import io.stele.transport.LimitLog;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
@@ -18,6 +21,7 @@ import io.stele.transport.codec.RangeReplyDecoder;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
+import org.slf4j.LoggerFactory;
 
 /** The reply side of the request pipeline: opens envelopes, sends their replies and completes them. */
 public final class Responder {
@@ -32,6 +36,7 @@ public final class Responder {
     private final NanoClock clock;
     private final RequestObserver observer;
     private final Replies replies;
+    private final LimitLog limits;
     private final ArrayDeque<Envelope> pool = new ArrayDeque<>();
     private final ReplyEncoder reply = new ReplyEncoder();
 
@@ -58,6 +63,7 @@ public final class Responder {
         this.clock = clock;
         this.observer = observer;
         replies = new Replies(link);
+        limits = new LimitLog(LoggerFactory.getLogger(LimitLog.class)::warn, clock);
         lastReplyNs = clock.nanoTime();
     }
 
@@ -131,13 +137,54 @@ public final class Responder {
         sendReply(request.connectionId());
     }
 
+    /** Fails a request. "Too many requests" is logged as the limit of the queue that such a request waits in. */
     public void fail(Envelope request, ApiError error) {
+        if (error != ApiError.TOO_MANY_REQUESTS) {
+            sendFailure(request, error);
+        } else if (request.type() == RequestType.AUTHENTICATE) {
+            refuse(request, Limit.LOGINS);
+        } else if (request.type() == RequestType.MOVE_LEADER) {
+            refuse(request, Limit.LEADER_TRANSFERS);
+        } else if (request.type() == RequestType.LEASE_KEEP_ALIVE) {
+            refuse(request, Limit.KEEP_ALIVES);
+        } else {
+            refuse(request, request.type().effect() == Effect.NONE ? Limit.PENDING_READS : Limit.PENDING_WRITES);
+        }
+    }
+
+    private void sendFailure(Envelope request, ApiError error) {
         if (request.type() == RequestType.CANCEL) { // a reply would pass for that of its target
             release(request, error.code());
             return;
         }
         beginRefusal().error(error, request.correlationId(), state.machine().revision());
         complete(request, refusal.buffer(), 0, refusal.length());
+    }
+
+    /** Fails a request with etcd's "too many requests", and logs the limit that it has met. */
+    public void refuse(Envelope request, Limit limit) {
+        limits.onReached(limit);
+        sendFailure(request, ApiError.TOO_MANY_REQUESTS);
+    }
+
+    /** Ends a reply that may have begun. The error leaves open whether the request, which may be null, was applied. */
+    public void abort(Envelope request, long connectionId, long correlationId, String cause) {
+        beginRefusal()
+                .error(
+                        ApiError.RESPONSE_ABORTED,
+                        cause,
+                        correlationId,
+                        state.machine().revision());
+        if (request == null) {
+            replies.send(connectionId, refusal.buffer(), 0, refusal.length());
+        } else {
+            complete(request, refusal.buffer(), 0, refusal.length());
+        }
+    }
+
+    /** The log for limits whose refusal has another error, or no envelope. */
+    public LimitLog limits() {
+        return limits;
     }
 
     /** Completes a request without a reply: a stream has taken it over, or its client is gone. */
@@ -195,6 +242,11 @@ public final class Responder {
         replies.send(connectionId, refusal.buffer(), 0, refusal.length());
     }
 
+    /** Whether earlier replies wait because the connection's queue is full. */
+    public boolean isBackPressured(long connectionId) {
+        return replies.isBackPressured(connectionId);
+    }
+
     /** See {@link Replies#hasCapacity}. */
     public boolean hasCapacity(long connectionId, long unsentBytesMax) {
         return replies.hasCapacity(connectionId, unsentBytesMax);
@@ -233,13 +285,8 @@ public final class Responder {
         if (reply.length() == 0) {
             return; // a slice of a range without matches
         }
-        int longest = reply.longestValueLength();
-        if (!replies.hasPlaceFor(connectionId, reply.length() - longest + Replies.counted(longest))) {
-            reply.giveUp(state.machine().revision());
-        }
-        // A range slice cannot be split. It exceeds the limit only by one long value.
-        boolean isSlice = RequestFrame.templateId(reply.buffer(), 0) == RangeReplyDecoder.TEMPLATE_ID;
-        if (isSlice || reply.length() <= frameLengthMax) {
+
+        if (reply.length() <= frameLengthMax || isSlice()) {
             replies.send(connectionId, reply.buffer(), 0, reply.length());
             return;
         }
@@ -247,6 +294,12 @@ public final class Responder {
         while (splitter.next()) {
             replies.send(connectionId, reply.buffer(), splitter.frameOffset(), splitter.frameLength());
         }
+    }
+
+    /** A slice is not split. It exceeds the frame limit only by one long value. */
+    private boolean isSlice() {
+        return RequestFrame.templateId(reply.buffer(), 0) == RangeReplyDecoder.TEMPLATE_ID
+                || ReplySplitter.isPartial(reply.buffer(), 0);
     }
 
     private static ErrorCode outcome(DirectBuffer frame, int offset, int length) {

@@ -8,8 +8,10 @@ import io.stele.machine.request.RouteRule;
 import io.stele.machine.request.Router;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
+import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 
 /** Decides from the request table whether this member accepts a request, and how it is routed. */
 final class Admission {
@@ -18,9 +20,13 @@ final class Admission {
 
     private final RaftStatus raft;
     private final StateView state;
+    private final int requestBytesMax;
+    private final Responder responder;
     private final Router router = new Router();
 
-    Admission(RaftStatus raft, StateView state) {
+    Admission(RaftStatus raft, StateView state, int requestBytesMax, Responder responder) {
+        this.requestBytesMax = requestBytesMax;
+        this.responder = responder;
         this.raft = raft;
         this.state = state;
     }
@@ -31,6 +37,20 @@ final class Admission {
         return error != null
                 ? error
                 : state.machine().checks().validate(request.buffer(), request.offset(), request.length());
+    }
+
+    /** Fails a request with its {@link #refusal}, and logs the limit behind that, if it has one. */
+    void refuse(Envelope request, ApiError refusal) {
+        if (refusal == ApiError.TOO_MANY_REQUESTS) {
+            responder.refuse(request, Limit.LEASES);
+            return;
+        }
+        if (refusal == ApiError.REQUEST_TOO_LARGE) {
+            responder.limits().onReached(request.length() > requestBytesMax ? Limit.REQUEST_LENGTH : Limit.KEY_LENGTH);
+        } else if (refusal == ApiError.TOO_MANY_OPERATIONS) { // too deep a nesting does not reach the node
+            responder.limits().onReached(Limit.TXN_OPERATIONS);
+        }
+        responder.fail(request, refusal);
     }
 
     /** Why this member does not serve the request's type now; null if it does. */

@@ -58,11 +58,11 @@ public final class Completions {
     public void afterApply(EntryView entry, long nowNs) {
         counters.onApplied(pending.oldestAgeNs(nowNs));
         Envelope request = pending.removeOldest();
-        ReplyEncoder reply = responder.reply();
+
         if (entry.type() == StateMachine.MEMBERSHIP) {
             members.onApplied(request, entry, nowNs);
-        } else if (!delayed.hold(request, reply.buffer(), 0, reply.length(), nowNs)) {
-            responder.complete(request);
+        } else {
+            delayed.onApplied(request, nowNs);
         }
     }
 

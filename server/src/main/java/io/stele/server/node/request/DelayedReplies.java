@@ -1,18 +1,23 @@
 package io.stele.server.node.request;
 
+import io.stele.machine.HistoryHold;
 import io.stele.machine.MachineView;
+import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.state.StateView;
+import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
+import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthReplyDecoder;
 import io.stele.transport.codec.CompactReplyDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.PutReplyDecoder;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
@@ -20,11 +25,19 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Delays a reply until the member that the client is connected to has caught up with it: a physical compaction until
- * the space is free there, and an auth change until that member enforces it.
+ * the space is free there, an auth change until that member enforces it, and the leader's outline of a long reply until
+ * that member has the history to expand it.
  */
 final class DelayedReplies {
+    private static final int REVISION_OFFSET =
+            MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.revisionEncodingOffset();
+
     private record Held(Envelope request, Predicate<MachineView> isDue, DirectBuffer reply) {}
 
+    private record Outline(Envelope request, DirectBuffer frame, HistoryHold history, long deadlineNs) {}
+
+    private final LongReplies longReplies;
+    private final ArrayDeque<Outline> outlines = new ArrayDeque<>();
     private final StateView state;
     private final Responder responder;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -32,9 +45,69 @@ final class DelayedReplies {
     private final ArrayDeque<Held> compactions = new ArrayDeque<>();
     private final ArrayDeque<Held> authChanges = new ArrayDeque<>();
 
-    DelayedReplies(StateView state, Responder responder) {
+    DelayedReplies(StateView state, Responder responder, LongReplies longReplies) {
+        this.longReplies = longReplies;
         this.state = state;
         this.responder = responder;
+    }
+
+    /** Takes over a request that this member has applied. Its reply is in the responder's encoder. */
+    void onApplied(Envelope request, long nowNs) {
+        ReplyEncoder reply = responder.reply();
+        if (!hold(request, reply.buffer(), 0, reply.length(), nowNs)) {
+            longReplies.complete(request, true, nowNs);
+        }
+    }
+
+    /** Keeps the history that the outline of a request's reply may need. Call it when the request is forwarded. */
+    HistoryHold holdHistory() {
+        return state.machine().reads().holdHistory();
+    }
+
+    /** Takes over a request, the outline of its reply, and its hold on the history. */
+    void holdOutline(Envelope request, DirectBuffer frame, int offset, int length, HistoryHold history, long nowNs) {
+        UnsafeBuffer outline = new UnsafeBuffer(new byte[length]);
+        outline.putBytes(0, frame, offset, length);
+        ReplySplitter.outline(outline, 0, false);
+        request.enter(Stage.APPLY, nowNs);
+        outlines.add(new Outline(request, outline, history, nowNs + Envelope.TIMEOUT_NS));
+    }
+
+    private int expandDue(long nowNs) {
+        int workCount = 0;
+        for (int i = outlines.size(); i > 0; i--) {
+            Outline next = outlines.poll();
+            long revision = next.frame.getLong(REVISION_OFFSET, PutReplyDecoder.BYTE_ORDER);
+            boolean isDue = !state.isFenced() && state.machine().revision() >= revision;
+            if (!isDue && nowNs - next.deadlineNs < 0) {
+                outlines.add(next);
+                continue;
+            }
+            workCount++;
+            next.history.release(); // nothing is swept before the reply has its own hold
+            if (isDue) {
+                expand(next.request, next.frame, nowNs);
+            } else {
+                responder.fail(next.request, ApiError.TIMEOUT);
+            }
+        }
+        return workCount;
+    }
+
+    /** A lease's keys come from this member's state, in which the lease may have keys that the client may not read. */
+    private void expand(Envelope request, DirectBuffer outline, long nowNs) {
+        boolean isRead = request.type() == RequestType.LEASE_TIME_TO_LIVE;
+        try {
+            ApiError denial = isRead ? AccessControl.denial(state, request) : null;
+            if (denial == null) {
+                longReplies.expand(request, outline, !isRead, nowNs);
+            } else {
+                responder.fail(request, denial);
+            }
+        } catch (StorageException e) { // a damaged page: no queue holds the request any more
+            responder.fail(request, ApiError.UNHEALTHY);
+            throw e;
+        }
     }
 
     /** Takes over the request and its encoded reply; false if the reply need not wait. */
@@ -75,7 +148,7 @@ final class DelayedReplies {
     }
 
     int doWork(long nowNs) {
-        int workCount = sendDue(compactions) + sendDue(authChanges);
+        int workCount = sendDue(compactions) + sendDue(authChanges) + expandDue(nowNs);
         for (; !authChanges.isEmpty() && authChanges.peek().request.isExpired(nowNs); workCount++) {
             responder.fail(authChanges.poll().request, ApiError.TIMEOUT);
         }

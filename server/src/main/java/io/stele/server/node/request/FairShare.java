@@ -16,6 +16,7 @@ import io.stele.server.node.usage.Accounts;
 import io.stele.server.node.usage.Contention;
 import io.stele.server.node.usage.Share;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
@@ -101,7 +102,7 @@ final class FairShare implements ReplyMeter {
         }
         boolean isLimited = request.origin() == Origin.CLIENT && (isBulk || type.permission() == Permission.WATCH);
         if (isLimited && !account.admits(limits.get(), isRead(type), nowNs)) {
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+            responder.refuse(request, Limit.USER_RATE);
             return false;
         }
         if (!isBulk) {
@@ -150,7 +151,7 @@ final class FairShare implements ReplyMeter {
             backlog = new Backlog(request.account(), new ArrayDeque<>());
             backlogs.add(backlog);
         } else if (backlog.requests.size() >= QUEUED_MAX) {
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+            responder.refuse(request, Limit.USER_QUEUE);
             return;
         }
         backlog.requests.add(request.retain());

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
+import io.stele.machine.HistoryHold;
 import io.stele.machine.RequestLevel;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.PrincipalEntry;
@@ -17,6 +18,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.GoodbyeReason;
@@ -70,6 +72,9 @@ final class ForwardedRequests {
         private long term;
         private int nextPiece;
         private boolean hasLeaderStopped;
+
+        /** Keeps what the outline of a long reply would need. */
+        private HistoryHold history;
     }
 
     private final NodeConfig config;
@@ -157,7 +162,8 @@ final class ForwardedRequests {
                 .wrapAndApplyHeader(frame, 0, headerEncoder)
                 .requestId(requestId)
                 .term(raft.term())
-                .bootId(config.bootId());
+                .bootId(config.bootId())
+                .expandsOutlines((short) 1);
         requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
         // The leader's own level counts too: this member may not have applied the cluster's yet.
         boolean hasPrincipal = Math.max(featureLevel, peers.featureLevel(leaderId)) >= FeatureLevel.AUTH
@@ -179,6 +185,7 @@ final class ForwardedRequests {
         added.deadlineNs = nowNs + Envelope.TIMEOUT_NS;
         added.leaderId = leaderId;
         added.term = raft.term();
+        added.history = delayed.holdHistory();
 
         waiting.put(requestId, added);
         inOrder.add(added);
@@ -231,6 +238,7 @@ final class ForwardedRequests {
             inOrder.poll();
             if (!answered) {
                 waiting.remove(oldest.requestId);
+                oldest.history.release();
                 ApiError error = leaderChanged ? ApiError.TIMEOUT_LEADER_LOST : ApiError.TIMEOUT;
                 responder.fail(oldest.envelope, error);
                 workCount++;
@@ -264,6 +272,10 @@ final class ForwardedRequests {
             throw new MalformedMessageException("a forwarded frame is not a valid request");
         }
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
+        if (header.blockLength() > ForwardedRequestDecoder.expandsOutlinesEncodingOffset()
+                && request.expandsOutlines() == 1) {
+            connections.onExpandsOutlines(connectionId);
+        }
         Envelope envelope = responder.open(Origin.FORWARDED, connectionId, source, frameAt, requestLength, nowNs);
         envelope.authenticated(principal);
         if (isForThisLeader) {
@@ -297,8 +309,14 @@ final class ForwardedRequests {
         }
         boolean isWhole = reply.piece() == answered.nextPiece;
         answered.nextPiece++;
+        if (isWhole && reply.outcome() == 0 && ReplySplitter.isOutline(source, frameAt)) {
+            waiting.remove(answered.requestId);
+            delayed.holdOutline(answered.envelope, source, frameAt, frameLength, answered.history, nowNs);
+            return;
+        }
         if (reply.partial() == 0 || reply.outcome() != 0 || !isWhole) {
             waiting.remove(answered.requestId);
+            answered.history.release();
         }
         if (!isWhole) {
             responder.fail(answered.envelope, ApiError.TIMEOUT_CONNECTION_LOST);

@@ -6,7 +6,6 @@ import io.stele.server.node.diagnostics.Reports;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.settings.NodeConfig;
-import io.stele.server.node.snapshot.SnapshotStreams;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
@@ -19,7 +18,7 @@ final class Handlers {
     private final Responder responder;
     private final NodeCounters counters;
     private final RangeScans scans;
-    private final SnapshotStreams snapshots;
+
     private final SnapshotRequests snapshotRequests;
     private final HistoryHashes hashes;
 
@@ -32,7 +31,8 @@ final class Handlers {
             HeldRequests held,
             HeldRequests heldChanges,
             AccessControl access,
-            FairShare fairShare) {}
+            FairShare fairShare,
+            LongReplies longReplies) {}
 
     Handlers(
             Shared shared,
@@ -46,9 +46,8 @@ final class Handlers {
         this.reports = reports;
         this.responder = responder;
         this.counters = counters;
-        scans = new RangeScans(state, responder, time, shared.fairShare::mustRest);
-        snapshots = new SnapshotStreams(config.identity(), state, responder);
-        snapshotRequests = new SnapshotRequests(config, snapshots, state, responder);
+        scans = new RangeScans(state, responder, time, shared.longReplies);
+        snapshotRequests = new SnapshotRequests(config, shared.longReplies, state, responder);
         hashes = new HistoryHashes(state, responder);
     }
 
@@ -64,7 +63,7 @@ final class Handlers {
             }
             case LEASE_KEEP_ALIVE -> shared.leases.keepAlive(request);
             case LEASE_TIME_TO_LIVE -> {
-                return shared.leases.timeToLive(request);
+                return shared.leases.timeToLive(request, shared.longReplies, nowNs);
             }
             case MEMBER_LIST -> shared.members.list(request);
             case MOVE_LEADER -> {
@@ -111,11 +110,11 @@ final class Handlers {
 
     /** Continues long reads by a bounded number of slices. */
     int doWork(long nowNs) {
-        return snapshots.doWork(nowNs) + hashes.doWork() + scans.doWork(nowNs);
+        return hashes.doWork() + scans.doWork(nowNs) + shared.longReplies.doWork(nowNs);
     }
 
     void onDisconnected(long connectionId) {
-        snapshots.onDisconnected(connectionId);
+        shared.longReplies.onDisconnected(connectionId);
         hashes.onDisconnected(connectionId);
         scans.onDisconnected(connectionId);
         shared.watches.onDisconnected(connectionId);
@@ -123,13 +122,13 @@ final class Handlers {
 
     /** Fails the long reads, because the pages that they pin are going away. */
     void abortScans() {
-        snapshots.failAll();
+        shared.longReplies.failAll();
         hashes.failAll();
         scans.failAll();
     }
 
     int openScanCount() {
-        return scans.openCount();
+        return shared.longReplies.openCount();
     }
 
     int parkedReadCount() {
@@ -160,8 +159,9 @@ final class Handlers {
         }
         if (waiting != null) {
             responder.fail(waiting, ApiError.CANCELLED);
-        } else if (!snapshots.cancel(connectionId, correlationId) && !hashes.cancel(connectionId, correlationId)) {
+        } else if (!hashes.cancel(connectionId, correlationId)) {
             scans.cancel(connectionId, correlationId);
+            shared.longReplies.cancel(connectionId, correlationId);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.stele.machine.kv.HistoryHash;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import io.stele.transport.codec.HashKvReplyEncoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -51,6 +52,7 @@ final class HistoryHashes {
         } else if (wanted > newest) {
             error = ApiError.FUTURE_REVISION;
         } else if (asked.size() >= HASHES_MAX) {
+            responder.limits().onReached(Limit.HASHES);
             error = ApiError.TOO_MANY_REQUESTS;
         }
         if (error != null) {

@@ -95,7 +95,7 @@ final class LeaseRequests {
     }
 
     /** Returns the work done, in keys read. */
-    int timeToLive(Envelope request) {
+    int timeToLive(Envelope request, LongReplies replies, long nowNs) {
         if (!isClockConfirmed()) {
             resubmit.accept(request);
             return 1;
@@ -107,7 +107,7 @@ final class LeaseRequests {
         int keyCount = state.machine()
                 .reads()
                 .readTimeToLive(request.buffer(), request.offset(), request.length(), left, responder.beginReply());
-        responder.complete(request);
+        replies.complete(request, false, nowNs);
         return 1 + keyCount;
     }
 

@@ -4,6 +4,7 @@ import io.stele.server.auth.Authenticator;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import io.stele.transport.client.Caller;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
@@ -84,7 +85,7 @@ final class ParkedRequests {
     /** {@code awaited} is ignored if the caller has parked requests already. */
     void park(Envelope request, Wait awaited) {
         if (bytes >= BYTES_MAX) {
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+            responder.refuse(request, Limit.UNCHECKED_REQUESTS);
             return;
         }
         Group group = byCaller.get(request.caller());

@@ -17,6 +17,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestEncoder;
@@ -137,6 +138,7 @@ final class Proposals {
         if (request.type() == RequestType.TXN
                 && length / LOOKUP_LENGTH_MIN * machine.keyCount() > LOOKUPS_MAX
                 && machine.checks().lookupCount(buffer, offset, length) > LOOKUPS_MAX) {
+            responder.limits().onReached(Limit.TXN_KEYS);
             return ApiError.TOO_MANY_OPERATIONS;
         }
         ApiError alarm = machine.checks().alarmRefusal(buffer, offset, length);

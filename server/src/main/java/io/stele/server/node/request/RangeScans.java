@@ -9,65 +9,37 @@ import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Serves reads, long ranges one slice at a time.
+ * Begins reads. A short one takes one reply; {@link LongReplies} continues the others.
  *
- * <p>The first slice is sent at once, so a short range takes one reply. Longer ones continue between the node's other
- * work, one slice per connection in turn, and only while the connection has capacity. A long list therefore delays no
- * put, and only its unsent slices are in memory. A read that arrives while its connection is full is deferred and reads
- * a later state, which is still linearizable. A list that its client stops reading is aborted, because it blocks the
- * removal of compacted versions.
+ * <p>A read that arrives while its connection is full, or after the cycle's time is used up, is deferred and reads a
+ * later state, which is still linearizable.
  *
- * <p>While the store is cold, a read or slice runs only once its blocks are cached. A read that has not begun waits for
+ * <p>While the store is cold, a read runs only once its blocks are cached. A read that has not begun waits for
  * them among the {@link ColdReads}, and is authorized again.
  */
 final class RangeScans {
-    /** Bytes of one slice, roughly: a slice ends with the pair that reaches it. */
-    static final int SLICE_BYTES = 128 * 1024;
-
-    /** A connection with more than this unsent gets no further slice. */
-    static final long QUEUED_BYTES_MAX = 1024 * 1024;
-
-    /** Shared by all connections with reads, so that other replies never queue behind a crowd of lists. */
-    static final long ALL_QUEUED_BYTES = 4 * 1024 * 1024;
-
-    /** Scans open at once; each delays the removal of the compacted versions that it reads. */
-    static final int SCANS_MAX = 1024;
+    private static final int SLICE_BYTES = LongReplies.SLICE_BYTES;
 
     /** Heap bytes of the deferred reads of all connections. */
     static final int WAITING_BYTES_MAX = 32 * 1024 * 1024;
 
-    /** Slices sent in one duty cycle, which bounds the memory of its unflushed replies. */
-    private static final int SLICES_PER_CYCLE = 16;
-
-    private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
-
-    /** Slows the long reads of some clients. */
-    interface Pace {
-        boolean mustRest(Envelope read, long nowNs);
-    }
-
     private final StateView state;
-    private final Pace pace;
+    private final LongReplies longReplies;
     private final Responder responder;
     private final NanoClock clock;
     private final CycleQuota quota;
     private final ColdReads cold = new ColdReads();
     private final Long2ObjectHashMap<ConnectionReads> byConnection = new Long2ObjectHashMap<>();
 
-    /** Connections in round-robin order; one that is served again goes to the back. */
-    private final ArrayDeque<ConnectionReads> all = new ArrayDeque<>();
-
-    private final ArrayDeque<ConnectionReads> resting = new ArrayDeque<>();
-
-    /** Connections with deferred reads, likewise. They come before all slices, as most reads are short. */
+    /** Connections with deferred reads, in round-robin order. They come before all slices, as most reads are short. */
     private final ArrayDeque<ConnectionReads> deferring = new ArrayDeque<>();
 
     /** Whether reads wait for the node's time, so that a new one must not overtake them. */
@@ -78,11 +50,10 @@ final class RangeScans {
     /** When a probe last missed, which takes time but sends no reply. */
     private long probedNs;
 
-    private int openCount;
     private int waitingBytes;
 
-    RangeScans(StateView state, Responder responder, CycleTime time, Pace pace) {
-        this.pace = pace;
+    RangeScans(StateView state, Responder responder, CycleTime time, LongReplies longReplies) {
+        this.longReplies = longReplies;
         this.state = state;
         this.responder = responder;
         clock = time.source();
@@ -116,8 +87,7 @@ final class RangeScans {
     }
 
     private boolean hasCapacity(long connectionId) {
-        long share = ALL_QUEUED_BYTES / Math.max(1, byConnection.size());
-        return responder.hasCapacity(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
+        return longReplies.hasCapacity(connectionId);
     }
 
     /** {@code parked}: null unless the read has waited for the disk. */
@@ -139,16 +109,9 @@ final class RangeScans {
                         SLICE_BYTES,
                         responder.beginReply());
         if (scan == null) {
-            responder.complete(request);
-        } else if (openCount >= SCANS_MAX) {
-            scan.close();
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+            longReplies.complete(request, false, nowNs);
         } else {
-            responder.sendPart(request);
-            ConnectionReads reads = of(request.connectionId());
-            reads.open(request, scan);
-            reads.servedNs = nowNs;
-            openCount++;
+            longReplies.continueRead(request, scan, nowNs);
         }
     }
 
@@ -166,7 +129,7 @@ final class RangeScans {
             FairShare.settle(request); // it takes none of the node's time while it waits
         } else {
             read.fetch.cancel();
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+            responder.refuse(request, Limit.COLD_READS);
         }
         return false;
     }
@@ -192,7 +155,7 @@ final class RangeScans {
 
     private void defer(Envelope request, Stage stage, long nowNs) {
         if (waitingBytes + request.footprint() > WAITING_BYTES_MAX) {
-            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+            responder.refuse(request, Limit.DEFERRED_READS);
             return;
         }
         waitingBytes += request.footprint();
@@ -213,20 +176,13 @@ final class RangeScans {
         if (reads == null) {
             reads = new ConnectionReads(connectionId);
             byConnection.put(connectionId, reads);
-            all.add(reads);
         }
         return reads;
     }
 
-    /** Serves each connection that has capacity: starts its deferred reads, then sends slices in turn. */
+    /** Starts the reads that have waited, for each connection that has capacity. */
     int doWork(long nowNs) {
-        try {
-            return resumeParked(nowNs) + beginAllDeferred(nowNs) + takeTurns(nowNs);
-        } finally {
-            while (!resting.isEmpty()) { // they keep their turns
-                all.addFirst(resting.pollLast());
-            }
-        }
+        return resumeParked(nowNs) + beginAllDeferred(nowNs);
     }
 
     private int beginAllDeferred(long nowNs) {
@@ -237,7 +193,6 @@ final class RangeScans {
             ConnectionReads reads = deferring.peek();
             while (reads.hasWaiting() && hasCapacity(reads.connectionId) && (workCount == 0 || !isOver(beganNs))) {
                 workCount++;
-                reads.servedNs = nowNs;
                 beginDeferred(reads.pollWaiting(), nowNs);
                 forgetIfEmpty(reads);
             }
@@ -249,53 +204,6 @@ final class RangeScans {
         }
         isBehind = left > 0;
         return workCount;
-    }
-
-    private int takeTurns(long nowNs) {
-        int workCount = 0;
-        long beganNs = all.isEmpty() ? nowNs : clock.nanoTime();
-        for (int i = all.size(); i > 0 && workCount < SLICES_PER_CYCLE && (workCount == 0 || !isOver(beganNs)); i--) {
-            ConnectionReads reads = all.poll();
-            if (reads.hasScans() && pace.mustRest(reads.nextRequest(), nowNs)) {
-                resting.add(reads);
-                continue;
-            }
-            all.add(reads);
-            if (reads.hasScans() && hasCapacity(reads.connectionId)) {
-                reads.servedNs = nowNs;
-                if (reads.turnToReadyScan()) {
-                    workCount++;
-                    sendSlice(reads);
-                }
-            } else if (reads.hasScans() && nowNs - reads.servedNs >= GIVE_UP_NS) {
-                workCount++;
-                giveUp(reads);
-            }
-        }
-        return workCount;
-    }
-
-    private void sendSlice(ConnectionReads reads) {
-        ConnectionReads.Scan scan = reads.nextScan();
-        if (!scan.read().fetch(scan.fetch(), SLICE_BYTES)) {
-            probedNs = clock.nanoTime();
-            return;
-        }
-        if (scan.read().next(responder.beginReply(), SLICE_BYTES)) {
-            responder.sendPart(scan.request());
-        } else {
-            responder.complete(scan.request());
-            close(reads, scan);
-        }
-        forgetIfEmpty(reads);
-    }
-
-    private void giveUp(ConnectionReads reads) {
-        for (ConnectionReads.Scan scan = reads.nextScan(); scan != null; scan = reads.nextScan()) {
-            close(reads, scan);
-            responder.fail(scan.request(), ApiError.TIMEOUT);
-        }
-        forgetIfEmpty(reads);
     }
 
     private void beginDeferred(Envelope request, long nowNs) {
@@ -319,15 +227,9 @@ final class RangeScans {
         }
     }
 
-    private void close(ConnectionReads reads, ConnectionReads.Scan scan) {
-        reads.close(scan);
-        openCount--;
-    }
-
     private void forgetIfEmpty(ConnectionReads reads) {
-        if (reads.isEmpty()) {
+        if (!reads.hasWaiting()) {
             byConnection.remove(reads.connectionId);
-            all.removeLastOccurrence(reads);
         }
     }
 
@@ -342,13 +244,10 @@ final class RangeScans {
             return;
         }
         Envelope waiting = reads.removeWaiting(correlationId);
-        ConnectionReads.Scan scan = reads.find(correlationId);
+
         if (waiting != null) {
             waitingBytes -= waiting.footprint();
             responder.fail(waiting, ApiError.CANCELLED);
-        } else if (scan != null) {
-            close(reads, scan);
-            responder.fail(scan.request(), ApiError.CANCELLED);
         }
         forgetIfEmpty(reads);
     }
@@ -368,11 +267,10 @@ final class RangeScans {
     /** Fails all reads, because the state is being replaced. */
     void failAll() {
         cold.remove(request -> true).forEach(request -> responder.fail(request, ApiError.LEADER_CHANGED));
-        for (ConnectionReads reads : all) {
+        for (ConnectionReads reads : deferring) {
             drop(reads, request -> responder.fail(request, ApiError.LEADER_CHANGED));
         }
         byConnection.clear();
-        all.clear();
     }
 
     private void drop(ConnectionReads reads, Consumer<Envelope> end) {
@@ -380,15 +278,6 @@ final class RangeScans {
             waitingBytes -= waiting.footprint();
             end.accept(waiting);
         }
-        for (ConnectionReads.Scan scan = reads.nextScan(); scan != null; scan = reads.nextScan()) {
-            close(reads, scan);
-            end.accept(scan.request());
-        }
-    }
-
-    /** The number of unfinished scans. */
-    int openCount() {
-        return openCount;
     }
 
     /** Reads that wait for the disk before they begin. */

@@ -29,7 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.slf4j.LoggerFactory;
 
 /**
  * Owns the client link and every request until its reply. All entry paths end in {@link #submit(Envelope)}:
@@ -52,7 +51,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private final Responder responder;
     private final Admission admission;
-    private final LimitLog limitLog;
+
     private final AccessControl access;
     private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
     private final LinearizableReads reads;
@@ -101,8 +100,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 config.frameLengthMax(),
                 time.source(),
                 diagnostics.requestObserver(connections));
-        admission = new Admission(raft, state);
-        limitLog = new LimitLog(config.server(), LoggerFactory.getLogger(LimitLog.class)::warn, time.nanoTime());
+        admission = new Admission(raft, state, config.server().maxRequestBytes(), responder);
+
         access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
         fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
         responder.meter(fairShare);
@@ -111,7 +110,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
         proposals = new Proposals(state, pending, held, responder, config, log);
-        delayed = new DelayedReplies(state, responder);
+        LongReplies longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
+        delayed = new DelayedReplies(state, responder, longReplies);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, delayed, held);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
@@ -122,7 +122,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         leases = new LeaseRequests(state, leaseKeeper, keepAlives, responder, counters, this::submit);
         watches = new WatchRequests(config, raft, state, responder, time.source());
         handlers = new Handlers(
-                new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access, fairShare),
+                new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access, fairShare, longReplies),
                 diagnostics.reports(responder, watches.hub(), pending::count),
                 responder,
                 counters,
@@ -143,9 +143,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         try {
             ApiError refusal = admission.refusal(request);
             if (refusal != null) {
-                limitLog.onRefused(refusal, request.length(), time.nanoTime());
                 access.onRefused(request, time.nanoTime());
-                responder.fail(request, refusal);
+                admission.refuse(request, refusal);
             } else if (access.admit(request, time.nanoTime())) {
                 request.dropUnusedToken();
                 if (fairShare.admit(request, time.nanoTime())) {

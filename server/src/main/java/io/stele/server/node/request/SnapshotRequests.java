@@ -1,37 +1,57 @@
 package io.stele.server.node.request;
 
 import io.stele.backup.etcd.EtcdExport;
+import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.server.config.SnapshotFormat;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.settings.NodeConfig;
-import io.stele.server.node.snapshot.SnapshotStreams;
+import io.stele.server.node.snapshot.ClientSnapshot;
+import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
+import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import org.agrona.collections.MutableInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses the format of a snapshot. Only etcd's API, which reaches the node through the gateway, has a choice. */
+/**
+ * Starts the snapshots that clients ask for. Each keeps freed space from being reused, so their number is limited. Only
+ * etcd's API, which reaches the node through the gateway, has a choice of formats.
+ */
 final class SnapshotRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRequests.class);
+    private static final int SNAPSHOTS_MAX = 4;
     private static final int WARNINGS_MAX = 20;
 
     private final SnapshotFormat gatewayFormat;
-    private final SnapshotStreams streams;
+    private final NodeIdentity identity;
+    private final LongReplies longReplies;
     private final StateView state;
     private final Responder responder;
+    private int openCount;
 
-    SnapshotRequests(NodeConfig config, SnapshotStreams streams, StateView state, Responder responder) {
+    SnapshotRequests(NodeConfig config, LongReplies longReplies, StateView state, Responder responder) {
         gatewayFormat = config.server().frontEnds().snapshotFormat();
-        this.streams = streams;
+        identity = config.identity();
+        this.longReplies = longReplies;
         this.state = state;
         this.responder = responder;
     }
 
     void start(long connectionId, long correlationId, long nowNs) {
-        if (gatewayFormat == SnapshotFormat.ETCD && responder.isLocal(connectionId)) {
-            streams.start(this::export, connectionId, correlationId, nowNs);
-        } else {
-            streams.start(connectionId, correlationId, nowNs);
+        if (openCount >= SNAPSHOTS_MAX && !longReplies.abortStalledStream(nowNs)) {
+            responder.limits().onReached(Limit.SNAPSHOTS);
+            responder.sendError(connectionId, correlationId, ApiError.TOO_MANY_REQUESTS);
+        } else if (responder.isConnected(connectionId)) {
+            boolean isExport = gatewayFormat == SnapshotFormat.ETCD && responder.isLocal(connectionId);
+            SnapshotContent content = isExport ? export() : ClientSnapshot.ownFormat(identity, state);
+            openCount++;
+            long revision = state.machine().revision();
+            longReplies.stream(
+                    connectionId,
+                    correlationId,
+                    new ClientSnapshot(content, revision, correlationId, () -> openCount--),
+                    nowNs);
         }
     }
 

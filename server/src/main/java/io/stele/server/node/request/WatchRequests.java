@@ -13,10 +13,14 @@ import io.stele.server.watch.WatchOptions;
 import io.stele.server.watch.WatchOutput;
 import io.stele.server.watch.WatchQuota;
 import io.stele.transport.ApiError;
+import io.stele.transport.Limit;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.RequestFrame;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
@@ -230,6 +234,13 @@ final class WatchRequests implements WatchOutput {
 
     @Override
     public void reply(long connectionId, DirectBuffer buffer, int offset, int length) {
+        if (RequestFrame.templateId(buffer, offset) == ErrorReplyDecoder.TEMPLATE_ID
+                && new ErrorReplyDecoder()
+                                .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                                .code()
+                        == ErrorCode.RESOURCE_EXHAUSTED) {
+            responder.limits().onReached(Limit.WATCHES);
+        }
         responder.send(connectionId, buffer, offset, length);
     }
 

@@ -35,6 +35,9 @@ public record NodeConfig(
     /** Election timeouts without a leader after which watches that require one are cancelled, as in etcd. */
     private static final int LEADERLESS_ELECTIONS = 3;
 
+    /** What etcd waits with its default election timeout. Kubernetes lists everything again when its watches end. */
+    private static final long LEADERLESS_NS_MIN = TimeUnit.SECONDS.toNanos(3);
+
     /** How much longer than the longest request a frame may be. */
     private static final int FRAME_SLACK_BYTES = 512 * 1024;
 
@@ -84,6 +87,6 @@ public record NodeConfig(
     }
 
     public long leaderlessNs() {
-        return LEADERLESS_ELECTIONS * electionTimeoutNs();
+        return Math.max(LEADERLESS_NS_MIN, LEADERLESS_ELECTIONS * electionTimeoutNs());
     }
 }

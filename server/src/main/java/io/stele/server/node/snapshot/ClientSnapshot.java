@@ -1,67 +1,57 @@
 package io.stele.server.node.snapshot;
 
 import io.stele.backup.snapshot.SnapshotContent;
-import io.stele.server.node.envelope.Responder;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.SlicedRead;
+import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.node.state.StateView;
+import io.stele.storage.page.Fetch;
 import io.stele.storage.page.Slice;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.SnapshotReplyEncoder;
-import org.agrona.ExpandableArrayBuffer;
 
-/** Sends one snapshot to a client, a piece in each reply. */
-final class ClientSnapshot {
-    final long connectionId;
-    final long correlationId;
-
-    /** When the connection last had capacity. */
-    long takenNs;
-
+/** A snapshot as a long reply to a client, a piece in each slice. */
+public final class ClientSnapshot implements SlicedRead {
     private final SnapshotContent content;
     private final long revision;
-    private final Responder responder;
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(2 * SnapshotContent.PIECE_BYTES);
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final SnapshotReplyEncoder reply = new SnapshotReplyEncoder();
+    private final long correlationId;
+    private final Runnable onClose;
 
-    ClientSnapshot(
-            SnapshotContent content,
-            long revision,
-            Responder responder,
-            long connectionId,
-            long correlationId,
-            long nowNs) {
+    /** {@code content} has pinned the state at {@code revision}. */
+    public ClientSnapshot(SnapshotContent content, long revision, long correlationId, Runnable onClose) {
         this.content = content;
         this.revision = revision;
-        this.responder = responder;
-        this.connectionId = connectionId;
         this.correlationId = correlationId;
-        takenNs = nowNs;
+        this.onClose = onClose;
     }
 
-    /** Produces the next piece and sends it unless it is empty; false after the last one. */
-    boolean sendNext(long nowNs) {
-        takenNs = nowNs;
+    /** Pins the current state as a snapshot in Stele's own format. */
+    public static SnapshotContent ownFormat(NodeIdentity identity, StateView state) {
+        return new SnapshotStream(identity, state);
+    }
+
+    @Override
+    public boolean next(ReplyEncoder reply, int bytes) {
         Slice piece = content.nextPiece();
         boolean isLast = content.isDone();
         if (piece.length() > 0) {
-            reply.wrapAndApplyHeader(frame, 0, header)
-                    .correlationId(correlationId)
-                    .revision(revision)
-                    .raftTerm(responder.raftTerm())
-                    .remainingBytes(isLast ? 0 : Math.max(1, content.remainingBytes()));
-            reply.flags().clear().partial(!isLast);
-            reply.putData(piece.buffer(), piece.offset(), piece.length());
-            responder.send(connectionId, frame, 0, reply.limit());
+            reply.snapshot(correlationId, revision, isLast ? 0 : Math.max(1, content.remainingBytes()), piece);
         }
         return !isLast;
     }
 
-    /** False while the next piece is being read from the disk, for which the client is not to blame. */
-    boolean isReady(long nowNs) {
-        takenNs = nowNs;
+    /** The content reads ahead by itself, and does not use {@code fetch}. */
+    @Override
+    public boolean fetch(Fetch fetch, int bytes) {
         return content.isReady();
     }
 
-    void close() {
+    @Override
+    public boolean isDone() {
+        return content.isDone();
+    }
+
+    @Override
+    public void close() {
         content.close();
+        onClose.run();
     }
 }

@@ -118,25 +118,6 @@ final class RepliesTest {
         assertEquals(0, replies.waitingCount());
     }
 
-    /** Many callers may share a connection, and one long reply must not cost the others theirs. */
-    @Test
-    void shouldNotCloseAConnectionForLongReplies() {
-        link.slow.add(1);
-        assertFalse(replies.hasPlaceFor(1, 30 * MIB));
-        assertTrue(replies.hasPlaceFor(1, 2 * MIB));
-        int count = 0;
-        for (; replies.hasPlaceFor(1, 2 * MIB); count++) {
-            replies.send(1, frame, 0, 2 * MIB);
-        }
-        assertEquals(10, count);
-        for (int i = 0; i < 1000; i++) {
-            assertTrue(replies.hasPlaceFor(1, 1000));
-            replies.send(1, frame, 0, 1000);
-        }
-        assertEquals(List.of(), link.closed);
-        assertTrue(replies.hasPlaceFor(2, 2 * MIB), "other connections are not affected");
-    }
-
     @Test
     void shouldCloseTheLargestQueuesWhenTheTotalLimitIsExceeded() {
         for (int round = 0; round < 14; round++) {

@@ -121,10 +121,11 @@ final class RangeScansTest {
         for (int i = 1; i <= LISTS; i++) {
             sendList(i);
         }
-        long untilNs = cluster.nowNs + TimeUnit.SECONDS.toNanos(61);
-        while (cluster.nowNs < untilNs) {
-            cluster.round();
+        cluster.rounds(50);
+        for (long untilNs = cluster.nowNs + LongReplies.STALL_NS; cluster.nowNs < untilNs; cluster.round()) {
+            cluster.nowNs += TimeUnit.MILLISECONDS.toNanos(50);
         }
+        cluster.rounds(LISTS);
         cluster.until("all are served", this::readAll);
         int givenUp = 0;
         for (int i = 1; i <= LISTS; i++) {

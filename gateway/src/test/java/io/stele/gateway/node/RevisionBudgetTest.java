@@ -4,14 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.stele.gateway.port.Budgets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class AssemblyBudgetTest {
-    private final AssemblyBudget budget = new AssemblyBudget(100);
+class RevisionBudgetTest {
+    private final RevisionBudget budget = new RevisionBudget(Budgets.account(), 100);
 
-    private static final class ResponseSink implements AssemblyBudget.Assembly {
+    private static final class ResponseSink implements RevisionBudget.Assembly {
         private boolean isPaused;
         private boolean hasGivenUp;
 
@@ -34,8 +36,8 @@ class AssemblyBudgetTest {
     private final ResponseSink first = new ResponseSink();
     private final ResponseSink second = new ResponseSink();
     private final ResponseSink third = new ResponseSink();
-    private final AssemblyBudget.Share firstShare = budget.begin(first);
-    private final AssemblyBudget.Share secondShare = budget.begin(second);
+    private final RevisionBudget.Share firstShare = budget.begin(first, ImmediateEventExecutor.INSTANCE);
+    private final RevisionBudget.Share secondShare = budget.begin(second, ImmediateEventExecutor.INSTANCE);
 
     @Test
     void shouldLetAllContinueWithinTheBudget() {
@@ -65,7 +67,7 @@ class AssemblyBudgetTest {
         assertEquals(92, budget.bytes());
         secondShare.end();
         assertEquals(0, budget.bytes());
-        budget.begin(third).grow(0, "revision", 90);
+        budget.begin(third, ImmediateEventExecutor.INSTANCE).grow(0, "revision", 90);
         assertEquals(90, budget.bytes());
     }
 
@@ -75,7 +77,7 @@ class AssemblyBudgetTest {
         firstShare.grow(250);
         firstShare.complete();
         assertFalse(second.isPaused);
-        AssemblyBudget.Share thirdShare = budget.begin(third);
+        RevisionBudget.Share thirdShare = budget.begin(third, ImmediateEventExecutor.INSTANCE);
         assertFalse(third.isPaused);
         thirdShare.grow(1);
         assertTrue(third.isPaused);
@@ -86,7 +88,7 @@ class AssemblyBudgetTest {
         List<ResponseSink> begun = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             ResponseSink answer = new ResponseSink();
-            AssemblyBudget.Share share = budget.begin(answer);
+            RevisionBudget.Share share = budget.begin(answer, ImmediateEventExecutor.INSTANCE);
             if (!answer.isPaused) {
                 begun.add(answer);
                 share.grow(10);
@@ -130,7 +132,7 @@ class AssemblyBudgetTest {
         List<ResponseSink> slow = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             ResponseSink answer = new ResponseSink();
-            AssemblyBudget.Share share = budget.begin(answer);
+            RevisionBudget.Share share = budget.begin(answer, ImmediateEventExecutor.INSTANCE);
             share.grow(250);
             share.complete();
             share.stall();
@@ -149,7 +151,7 @@ class AssemblyBudgetTest {
         secondShare.grow(150);
         secondShare.complete();
         secondShare.stall();
-        AssemblyBudget.Share thirdShare = budget.begin(third);
+        RevisionBudget.Share thirdShare = budget.begin(third, ImmediateEventExecutor.INSTANCE);
         assertFalse(second.hasGivenUp);
         thirdShare.grow(1);
         assertTrue(second.hasGivenUp);

@@ -1,5 +1,7 @@
 package io.stele.gateway.node;
 
+import io.netty.util.concurrent.EventExecutor;
+import io.stele.transport.client.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -7,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the memory of long responses on one thread. A gRPC message starts with its length, so a response must be
- * assembled in full before it is sent. Not thread-safe.
+ * Limits the memory of the long revisions that watch streams assemble, over all threads. etcd sends a watch all events
+ * of a revision in one response, and the node streams them without knowing its length, so it is assembled in full. A
+ * stream is called back on its own thread.
  *
  * <p>Within the budget, all assemblies continue. Beyond it only the oldest does, and beyond {@link #SENDING_FACTOR}
  * times the budget only while no response is being sent. Responses thus pile up neither during assembly nor behind slow
@@ -20,12 +23,13 @@ import java.util.Map;
  *
  * <p>Bytes that several responses hold count once: for the first of them, and after its end for the next.
  */
-public final class AssemblyBudget {
+public final class RevisionBudget {
     /** Limits the total, in budgets, while responses are being sent. The oldest alone may exceed it. */
     static final int SENDING_FACTOR = 2;
     /** Stalled responses keep their memory until the total exceeds this many budgets. */
     static final int STALLED_FACTOR = 3;
 
+    private final MemoryBudget.Account account;
     private final long bytesMax;
     /** No assembly starts while those behind the oldest hold more than this. */
     private final long waitingBytesMax;
@@ -65,6 +69,7 @@ public final class AssemblyBudget {
     /** The memory that one response holds. */
     public final class Share {
         private final Assembly assembly;
+        private final EventExecutor thread;
         private final List<Piece> chargedPieces = new ArrayList<>();
         private long held;
         private boolean isSending;
@@ -72,34 +77,39 @@ public final class AssemblyBudget {
         private boolean hasGivenUp;
         private boolean isOver;
 
-        private Share(Assembly assembly) {
+        private Share(Assembly assembly, EventExecutor thread) {
+            this.thread = thread;
             this.assembly = assembly;
         }
 
         public void grow(long more) {
-            held += more;
-            bytes += more;
-            reclaim();
-            if (crosses(bytes, bytesMax, more)
-                    || crosses(bytes, SENDING_FACTOR * bytesMax, more)
-                    || crosses(waitingBytes(), waitingBytesMax, more)) {
-                resume();
-            } else if (!mayContinue(this)) {
-                assembly.pause(); // it was only allowed its first frame
+            synchronized (RevisionBudget.this) {
+                held += more;
+                bytes += more;
+                reclaim();
+                if (crosses(bytes, bytesMax, more)
+                        || crosses(bytes, SENDING_FACTOR * bytesMax, more)
+                        || crosses(waitingBytes(), waitingBytesMax, more)) {
+                    resume();
+                } else if (!mayContinue(this)) {
+                    assembly.pause(); // it was only allowed its first frame
+                }
             }
         }
 
         /** Grows by {@code own}, and by {@code shared} unless another response holds the bytes with this key. */
         public void grow(long own, Object key, long shared) {
-            Piece piece = pieces.get(key);
-            if (piece == null) {
-                piece = new Piece(key, shared);
-                pieces.put(key, piece);
-                chargedPieces.add(piece);
-                grow(own + shared);
-            } else {
-                piece.heirs.add(this);
-                grow(own);
+            synchronized (RevisionBudget.this) {
+                Piece piece = pieces.get(key);
+                if (piece == null) {
+                    piece = new Piece(key, shared);
+                    pieces.put(key, piece);
+                    chargedPieces.add(piece);
+                    grow(own + shared);
+                } else {
+                    piece.heirs.add(this);
+                    grow(own);
+                }
             }
         }
 
@@ -124,34 +134,65 @@ public final class AssemblyBudget {
 
         /** The response is complete and is being sent, so the next oldest assembly may continue. */
         public void complete() {
-            isSending = true;
-            open.remove(this);
-            sendingBytes += held;
-            resume();
+            synchronized (RevisionBudget.this) {
+                isSending = true;
+                open.remove(this);
+                sendingBytes += held;
+                resume();
+            }
         }
 
         /** Sending has taken so long that the other responses stop waiting for this one. */
         public void stall() {
-            if (isSending && !isStalled && !isOver) {
-                isStalled = true;
-                stalled.add(this);
-                stalledBytes += held;
-                forget();
-                reclaim();
+            synchronized (RevisionBudget.this) {
+                if (isSending && !isStalled && !isOver) {
+                    isStalled = true;
+                    stalled.add(this);
+                    stalledBytes += held;
+                    forget();
+                    reclaim();
+                }
             }
         }
 
         /** Returns the memory to the budget. Call it once. */
         public void end() {
-            assert !isOver;
-            isOver = true;
-            open.remove(this);
-            chargedPieces.forEach(this::passOn);
-            chargedPieces.clear();
-            if (!isStalled) {
-                forget();
-            } else if (stalled.remove(this)) {
-                stalledBytes -= held;
+            synchronized (RevisionBudget.this) {
+                assert !isOver;
+                isOver = true;
+                open.remove(this);
+                chargedPieces.forEach(this::passOn);
+                chargedPieces.clear();
+                if (!isStalled) {
+                    forget();
+                } else if (stalled.remove(this)) {
+                    stalledBytes -= held;
+                }
+                updateAccount();
+            }
+        }
+
+        /** Pauses or resumes the stream, as the budget stands when its thread gets to it. */
+        private void update() {
+            onOwnThread(() -> {
+                synchronized (RevisionBudget.this) {
+                    if (isOver || isSending) {
+                        return;
+                    }
+                    if (mayContinue(this)) {
+                        assembly.unpause();
+                    } else {
+                        assembly.pause();
+                    }
+                }
+            });
+        }
+
+        private void onOwnThread(Runnable task) {
+            if (thread.inEventLoop()) {
+                task.run();
+            } else if (!thread.isShuttingDown()) {
+                thread.execute(task);
             }
         }
 
@@ -163,13 +204,24 @@ public final class AssemblyBudget {
         }
     }
 
-    public AssemblyBudget(long bytesMax) {
+    public RevisionBudget(MemoryBudget.Account account, long bytesMax) {
+        this.account = account;
         this.bytesMax = bytesMax;
         waitingBytesMax = bytesMax + bytesMax / 2;
     }
 
-    public Share begin(Assembly assembly) {
-        Share share = new Share(assembly);
+    /** Whether the member has no memory left for what is held, although all stalled streams have been given up. */
+    public boolean isOverdrawn() {
+        return account.isOverdrawn();
+    }
+
+    private void updateAccount() {
+        account.add(bytes + stalledBytes - account.bytes());
+    }
+
+    /** Call it on {@code thread}. */
+    public synchronized Share begin(Assembly assembly, EventExecutor thread) {
+        Share share = new Share(assembly, thread);
         open.add(share);
         if (!mayContinue(share)) {
             assembly.pause();
@@ -189,27 +241,23 @@ public final class AssemblyBudget {
 
     /**
      * Aborts the newest stalled responses and lets the oldest finish. If the oldest were aborted, many slow clients
-     * would keep aborting each other and none would complete.
+     * would keep aborting each other and none would complete. It goes only when the member has no memory left.
      */
     private void reclaim() {
-        while (stalled.size() > 1 && bytes + stalledBytes > STALLED_FACTOR * bytesMax) {
+        updateAccount();
+        while ((stalled.size() > 1 && bytes + stalledBytes > STALLED_FACTOR * bytesMax)
+                || (!stalled.isEmpty() && account.isOverdrawn())) {
             Share last = stalled.removeLast();
             stalledBytes -= last.held;
             last.hasGivenUp = true;
-            last.assembly.giveUp();
+            updateAccount();
+            last.onOwnThread(last.assembly::giveUp);
         }
     }
 
     private void resume() {
         for (Share share : open.toArray(new Share[0])) {
-            if (share.isOver || share.isSending) {
-                continue; // resuming an earlier share has ended this one
-            }
-            if (mayContinue(share)) {
-                share.assembly.unpause();
-            } else {
-                share.assembly.pause();
-            }
+            share.update();
         }
     }
 
@@ -220,7 +268,7 @@ public final class AssemblyBudget {
         return share == open.peek() && (sendingBytes == 0 || bytes <= SENDING_FACTOR * bytesMax);
     }
 
-    long bytes() {
+    synchronized long bytes() {
         return bytes;
     }
 }

@@ -1,0 +1,82 @@
+package io.stele.gateway.service;
+
+import io.grpc.Status;
+import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.node.PacedReply;
+import io.stele.gateway.node.ReplyHandler;
+import io.stele.gateway.node.ReplyReader;
+import io.stele.gateway.node.RequestWriter;
+import io.stele.gateway.wire.LongResponse;
+import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.Limit;
+import io.stele.transport.MessageSequence;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * One call whose single response may be of any length. A reply of one frame is translated whole. A longer one is
+ * announced with its lengths, and becomes one message that is sent in parts as the client reads it.
+ */
+final class UnaryCall implements ReplyHandler {
+    private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription("stele: "
+            + Limit.GRPC_MESSAGE.description() + "; a write was applied; to read, set a limit or use RangeStream");
+
+    private final NodeCalls node;
+    private final ResponseSink<WireMessage> sink;
+    private final BiFunction<ReplyReader, MessageSequence, WireMessage> whole;
+    private final PacedReply reply;
+    private LongResponse response;
+
+    /** {@code whole} translates a reply of one frame. */
+    UnaryCall(
+            NodeCalls node,
+            ResponseSink<WireMessage> sink,
+            BiFunction<ReplyReader, MessageSequence, WireMessage> whole) {
+        this.node = node;
+        this.sink = sink;
+        this.whole = whole;
+        reply = new PacedReply(node, sink.caller(), sink.reservation(), sink::isReady, this);
+        sink.onCancel(reply::cancel);
+    }
+
+    /** Sends a request that may write. Nothing of it is kept. */
+    void send(RequestWriter request) {
+        reply.send(PacedReply.Kind.MEASURED, request);
+        sink.releaseRequest();
+    }
+
+    /** Sends a read, perhaps more than once. {@code isShort}: its reply has at most one item. */
+    void read(boolean isShort, Supplier<RequestWriter> request) {
+        reply.read(isShort ? PacedReply.Kind.SHORT : PacedReply.Kind.MEASURED, request);
+    }
+
+    @Override
+    public void onPart(MessageSequence part) {
+        if (response == null) {
+            response = new LongResponse(reply.lengths(), node.reader().header(0, 0));
+            if (!sink.begin(response.length())) {
+                node.limits().onReached(Limit.GRPC_MESSAGE);
+                sink.abort(TOO_LONG);
+                return;
+            }
+            sink.onReady(reply::resume);
+        }
+        sink.sendPart(response.translate(part, false));
+    }
+
+    @Override
+    public void onReply(MessageSequence last) {
+        if (response == null) {
+            sink.reply(whole.apply(node.reader(), last));
+        } else {
+            sink.sendPart(response.translate(last, true));
+            sink.end();
+        }
+    }
+
+    @Override
+    public void onFailure(Status status) {
+        sink.fail(status);
+    }
+}

@@ -1,0 +1,65 @@
+package io.stele.machine.kv;
+
+import io.stele.storage.page.Fetch;
+import io.stele.transport.LongBuffer;
+import io.stele.transport.ReplyLengths;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.ContinuationDecoder;
+import org.agrona.DirectBuffer;
+
+/**
+ * Starts a read again and runs it twice: first to measure its items, which writes nothing and reads no values, and then
+ * to write them. It is for replies with one head.
+ */
+public final class MeasuredRead implements SlicedRead {
+    private final SlicedRead read;
+    private final ReplyLengths lengths = new ReplyLengths();
+    private DirectBuffer head;
+    private boolean isMeasured;
+
+    /** Takes over a read that has written a slice, which the caller discards. */
+    public MeasuredRead(SlicedRead read) {
+        this.read = read;
+        read.rewind(true);
+    }
+
+    @Override
+    public boolean next(ReplyEncoder reply, int bytes) {
+        if (isMeasured) {
+            return read.next(reply, bytes);
+        }
+        reply.measure(lengths);
+        boolean hasMore = read.next(reply, bytes);
+        // The last slice of a range has its count. Other replies have their head in the first slice only.
+        if (reply.length() > 0 && RequestFrame.templateId(reply.buffer(), 0) != ContinuationDecoder.TEMPLATE_ID) {
+            head = LongBuffer.copyOf(reply.buffer(), 0, reply.length());
+        }
+        reply.reset();
+        if (!hasMore) {
+            lengths.endHead(head, 0, head.capacity());
+            isMeasured = true;
+            read.rewind(false);
+        }
+        return true;
+    }
+
+    @Override
+    public boolean fetch(Fetch fetch, int bytes) {
+        return read.fetch(fetch, bytes);
+    }
+
+    @Override
+    public ReplyLengths lengths() {
+        return isMeasured ? lengths : null;
+    }
+
+    @Override
+    public boolean isDone() {
+        return read.isDone();
+    }
+
+    @Override
+    public void close() {
+        read.close();
+    }
+}

@@ -1,0 +1,56 @@
+package io.stele.transport;
+
+/**
+ * The limits at which a member refuses a request or ends a response. Most refusals have one of etcd's error texts,
+ * which clients compare and which name no limit, so the member logs the limit. Each has a row in docs/limits.md.
+ */
+public enum Limit {
+    REQUEST_LENGTH("request-length", "the request is longer than --max-request-bytes"),
+    KEY_LENGTH("key-length", "a key is longer than 32,000 bytes, or a name longer than its limit"),
+    REQUEST_ELEMENTS("request-elements", "the request has too many messages, list entries or JSON values"),
+    TXN_OPERATIONS("txn-operations", "a transaction has more operations than --max-txn-ops"),
+    TXN_NESTING("txn-nesting", "transactions are nested more than 8 deep"),
+    TXN_KEYS("txn-keys", "a transaction would examine more than 50,000,000 keys"),
+    LEASES("leases", "the cluster has 4,000,000 leases"),
+    WATCHES("watches", "the member or the connection has its maximum of watches"),
+    WATCH_STREAMS("watch-streams", "the member has its maximum of gRPC and JSON watch streams"),
+    WATCH_REVISION("watch-revision", "the events of one revision are too long for a gRPC or JSON watch"),
+    SNAPSHOTS("snapshots", "4 snapshots are being sent"),
+    HASHES("hashes", "4 hashes are being computed"),
+    LONG_RESPONSES("long-responses", "1,024 long responses, or 32 MiB of their requests, are open"),
+    SORTED_KEYS("sorted-keys", "the sorted ranges and lease lists in progress have too many rows"),
+    GRPC_MESSAGE("grpc-message", "the response is longer than the 2 GiB of a gRPC message"),
+    OLD_FOLLOWER("old-follower", "a member before 0.5.0 takes at most 20 MiB as the reply to a forwarded request"),
+    STALLED_READER("stalled-reader", "the client has read nothing for 10 minutes"),
+    BLOCKING_READER("blocking-reader", "the client has stopped reading, and others need what its response holds"),
+    MEMORY("memory", "the member's memory budget is used up"),
+    PENDING_WRITES("pending-writes", "too many writes wait for a leader or for their commit"),
+    GATEWAY_QUEUE("gateway-queue", "too many bytes of gRPC and JSON requests wait for the node"),
+    PENDING_READS("pending-reads", "too many reads wait for a leader or for a read index"),
+    UNCHECKED_REQUESTS("unchecked-requests", "32 MiB of requests wait for a check of their credentials"),
+    LEADER_TRANSFERS("leader-transfers", "another leadership transfer is in progress"),
+    DEFERRED_READS("deferred-reads", "32 MiB of reads wait for clients that are behind"),
+    COLD_READS("cold-reads", "too many reads wait for the disk"),
+    KEEP_ALIVES("keep-alives", "too many keep-alives wait for the leader"),
+    USER_RATE("user-rate", "a user is over a rate of --user-limits-file"),
+    USER_QUEUE("user-queue", "16,384 requests of one user wait for their turn"),
+    LOGINS("logins", "too many logins or new passwords wait to be hashed");
+
+    private final String label;
+    private final String description;
+
+    Limit(String label, String description) {
+        this.label = label;
+        this.description = description;
+    }
+
+    /** The name in the log and in docs/limits.md. */
+    public String label() {
+        return label;
+    }
+
+    /** What is the case when the limit is reached. */
+    public String description() {
+        return description;
+    }
+}
