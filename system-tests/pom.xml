@@ -32,6 +32,13 @@
       <artifactId>stele-ctl</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The reference model. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-simulator</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The fake S3 server. -->
     <dependency>
       <groupId>io.stele</groupId>

@@ -131,7 +131,7 @@ public final class ReferenceModel {
     }
 
     /** Executes a valid request. Unlike the canonical form, the reply has the revisions of nested replies. */
-    byte[] exactAnswer(byte[] request) {
+    public byte[] exactAnswer(byte[] request) {
         long correlationId = CanonicalReply.correlationId(request);
         Op op = reader.read(request);
         next = keys.revision + 1;
