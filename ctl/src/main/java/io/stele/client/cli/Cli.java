@@ -34,6 +34,10 @@ public final class Cli {
     /** Runs one command line and returns its exit code. */
     static int run(List<String> words, CliContext context) {
         try {
+            if (!words.isEmpty() && words.get(0).equals(Completion.ARGUMENT)) {
+                Completion.complete(words.subList(1, words.size()), context.console());
+                return 0;
+            }
             CommandLine line = CommandLine.parse(CommandTable.ROOT, words);
             try (Session session =
                     new Session(context, Environment.values(context.environment(), line, context.console()))) {

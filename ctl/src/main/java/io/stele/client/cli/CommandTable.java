@@ -65,6 +65,7 @@ final class CommandTable {
                         alarm(),
                         auth(),
                         compaction(),
+                        Completion.command(),
                         new Command("defrag", "Succeeds without effect: Stele reclaims space continuously")
                                 .flags(Flag.bool("cluster", "use all endpoints from the cluster member list"))
                                 .does(MaintenanceCommands::defrag),

@@ -60,6 +60,13 @@ final class Descriptions {
             The member may be the leader, or down. Nothing changes unless a majority of the other voters is running.
             If the command was interrupted, run it again: it replaces the member, or prints the start command again.""";
 
+    static final String COMPLETION = """
+            Prints the script with which a shell completes stelectl's commands, flags and flag values.
+
+            bash, in ~/.bashrc:                source <(stelectl completion bash)
+            zsh, in ~/.zshrc after compinit:   source <(stelectl completion zsh)
+            fish, in config.fish:              stelectl completion fish | source""";
+
     static final String INDEX = """
             A label index lets get and watch select the keys under a prefix by the labels in their values.
             Selectors have Kubernetes' syntax. One index must cover the whole range that is read.

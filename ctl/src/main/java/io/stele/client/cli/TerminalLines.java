@@ -4,9 +4,9 @@ import static io.stele.client.cli.command.Connection.await;
 
 import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
-import io.stele.client.cli.command.Command;
 import io.stele.client.cli.command.Invocation;
 import io.stele.client.cli.command.LineSource;
+import io.stele.client.cli.command.Suggestions;
 import io.stele.client.cli.text.CliException;
 import io.stele.client.cli.text.Octets;
 import io.stele.transport.PrivateFiles;
@@ -32,12 +32,6 @@ import org.jline.terminal.TerminalBuilder;
  */
 final class TerminalLines implements LineSource, AutoCloseable {
     private static final int KEYS_MAX = 100;
-    private static final Map<String, List<String>> VALUES = Map.of(
-            "--write-out", List.of("simple", "json", "fields", "table"),
-            "-w", List.of("simple", "json", "fields", "table"),
-            "--order", List.of("ASCEND", "DESCEND"),
-            "--sort-by", List.of("CREATE", "KEY", "MODIFY", "VALUE", "VERSION"),
-            "--consistency", List.of("l", "s"));
     private static final List<String> KEY_COMMANDS = List.of("get", "put", "del");
 
     private final Terminal terminal;
@@ -100,27 +94,16 @@ final class TerminalLines implements LineSource, AutoCloseable {
     private void complete(ParsedLine line, List<Candidate> candidates) {
         List<String> before = line.words().subList(0, line.wordIndex());
         String word = line.word().substring(0, line.wordCursor());
-        Command command = CommandTable.ROOT;
-        for (String earlier : before) {
-            Command child = command.child(earlier);
-            command = child == null ? command : child;
-        }
-        List<String> values = before.isEmpty() ? null : VALUES.get(before.get(before.size() - 1));
-        if (values != null) {
-            values.forEach(value -> candidates.add(new Candidate(value)));
-        } else if (word.startsWith("-")) {
-            for (Command at = command; at != null; at = at.parent()) {
-                at.flags().forEach(flag -> candidates.add(candidate("--" + flag.name(), flag.usage())));
-            }
-        } else if (!command.children().isEmpty()) {
-            command.children().forEach(child -> candidates.add(candidate(child.name(), child.summary())));
-        } else if (KEY_COMMANDS.contains(command.name()) && before.size() == 1) {
+        Suggestions suggestions = Suggestions.of(CommandTable.ROOT, before, word);
+        String flag = word.startsWith("-") ? word.substring(0, word.indexOf('=') + 1) : "";
+        suggestions.choices().forEach(choice -> candidates.add(candidate(flag + choice.word(), choice.description())));
+        if (KEY_COMMANDS.contains(suggestions.command().name()) && before.size() == 1 && !word.startsWith("-")) {
             keys(Octets.utf8(word), candidates);
         }
     }
 
     private static Candidate candidate(String value, String description) {
-        return new Candidate(value, value, null, description, null, null, true);
+        return new Candidate(value, value, null, description.isEmpty() ? null : description, null, null, true);
     }
 
     private void keys(String prefix, List<Candidate> candidates) {
