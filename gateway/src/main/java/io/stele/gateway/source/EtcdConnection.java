@@ -110,6 +110,10 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Logs in, if a user was given. */
     void authenticate() {
+        authenticate(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
+    }
+
+    void authenticate(long timeoutNs) {
         if (user == null) {
             return;
         }
@@ -117,7 +121,7 @@ final class EtcdConnection implements AutoCloseable {
         metadata.put(
                 TOKEN,
                 AuthGrpc.newBlockingStub(connection)
-                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(timeoutNs, TimeUnit.NANOSECONDS)
                         .authenticate(user)
                         .getToken());
         channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(metadata));

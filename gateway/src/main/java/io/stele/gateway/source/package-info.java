@@ -1,2 +1,2 @@
-/** A gRPC client that reads a running etcd for {@code stele import-etcd}. */
+/** A gRPC client of a running etcd, for {@code stele import-etcd} and for discovery. */
 package io.stele.gateway.source;

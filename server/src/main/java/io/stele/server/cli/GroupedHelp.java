@@ -19,9 +19,8 @@ final class GroupedHelp {
             new Topic(
                     "Client listeners",
                     "listen-client-.*|advertise-client-urls|cors|host-whitelist|enable-(v2|grpc.*)|grpc-snap.*"),
-            new Topic(
-                    "Cluster",
-                    "listen-peer-urls|initial-.*|discovery-.*|moved-members|max-learners|strict-reconfig-check"),
+            new Topic("Cluster", "listen-peer-urls|initial-.*|max-learners|strict-reconfig-check"),
+            new Topic("Discovery", "discovery-.*"),
             new Topic("Elections and peer network", "heartbeat-interval|election-timeout|peer-(mtu|congestion.*)"),
             new Topic("Client TLS", "cert-file|key-file|trusted-ca-file|auto-tls|client-.*"),
             new Topic("Peer TLS", "peer-.*"),
@@ -33,7 +32,7 @@ final class GroupedHelp {
                     "Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode|warm-up-.*|feature-gates"),
             new Topic("Logs and metrics", "(enable-)?log-.*|warning-.*|metrics|listen-metrics-urls"),
             new Topic("Continuous backup", "backup-.*"),
-            new Topic("Upgrade and recovery", "feature-level-max|force-new-cluster"),
+            new Topic("Upgrade and recovery", "feature-level-max|moved-members|force-new-cluster"),
             new Topic("Other", ".*"));
 
     private GroupedHelp() {}

@@ -283,7 +283,10 @@ public final class Main implements Callable<Integer> {
 
     /** Applies the flags that concern the whole process, logs the start, and returns the member's configuration. */
     ServerConfig configure() {
-        ServerConfig config = options.toConfig();
+        return options.toConfig(this::configureProcess);
+    }
+
+    private void configureProcess(ServerConfig config) {
         List<String> ignored = EtcdFlags.ignored(command.commandLine().getParseResult());
         logOptions.apply();
         LogSetup.level(config.logLevel());
@@ -300,7 +303,6 @@ public final class Main implements Callable<Integer> {
         for (String variable : EtcdFlags.unrecognized(System.getenv(), command)) {
             log().warn("ignoring the unrecognized environment variable {}", variable);
         }
-        return config;
     }
 
     /** Before the member waits for its cluster, so that the log of one that never gets ready has it too. */

@@ -3,6 +3,7 @@ package io.stele.server.config;
 import io.stele.transport.peer.PeerLinkContext;
 import java.util.List;
 import java.util.Set;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The flags for cluster membership. */
@@ -112,6 +113,28 @@ final class ClusterOptions {
                     + " IP address in --initial-advertise-peer-urls that is not loopback. Other gates have no effect.")
     private String featureGates;
 
+    @Mixin
+    private final DiscoveryOptions discovery = new DiscoveryOptions();
+
+    /** Null until {@link #discover} has found them. */
+    private List<InitialMember> discovered;
+
+    /** Finds the other members of a new cluster by its discovery token. False if there is nothing to find. */
+    boolean discover(String name, ClusterConfig alone) {
+        if (discovery.token() == null || alone.isBootstrapped()) {
+            return false;
+        }
+        if (alone.existing()) {
+            throw new ConfigException(
+                    "--discovery-endpoints only bootstraps a new cluster; to join one, use --initial-cluster");
+        }
+        if (isWildcard(alone.advertisePeerUrls())) {
+            throw new ConfigException("--initial-advertise-peer-urls must name this member's address for discovery");
+        }
+        discovered = discovery.discover(new InitialMember(name, alone.advertisePeerUrls()));
+        return true;
+    }
+
     /** {@code isBootstrapped}: whether the member is already bootstrapped, in which case discovery is skipped. */
     ClusterConfig toConfig(String name, boolean isBootstrapped) {
         if (!initialClusterState.matches("new|existing")) {
@@ -120,10 +143,16 @@ final class ClusterOptions {
         }
         var listen = ListenUrl.parseList("--listen-peer-urls", listenPeerUrls);
         boolean isByDns = isSet(discoverySrv);
-        boolean isSample = INITIAL_CLUSTER_OF_ETCD.equals(initialCluster) && (isByDns || !name.equals("default"));
+        boolean isByToken = discovery.token() != null;
+        boolean isSample =
+                INITIAL_CLUSTER_OF_ETCD.equals(initialCluster) && (isByDns || isByToken || !name.equals("default"));
         boolean isListed = isSet(initialCluster) && !isSample;
         if (isByDns && isListed) {
             throw new ConfigException("--discovery-srv and --initial-cluster cannot be used together: choose one");
+        }
+        if (isByToken && (isByDns || isListed)) {
+            throw new ConfigException("--discovery-endpoints and " + (isByDns ? "--discovery-srv" : "--initial-cluster")
+                    + " cannot be used together: choose one");
         }
         boolean joins = initialClusterState.equals("existing");
         var advertise = isSet(advertisePeerUrls)
@@ -138,6 +167,8 @@ final class ClusterOptions {
             members = listed.isEmpty() ? members : listed;
         } else if (isByDns && !isBootstrapped) {
             members = new DnsCluster("dns:", SearchList.ofHost()).find(discoverySrv, discoverySrvName, name, advertise);
+        } else if (discovered != null) {
+            members = discovered;
         }
         for (InitialMember member : members) {
             // As in etcd, the two flags must agree only when a cluster is bootstrapped.
@@ -147,11 +178,11 @@ final class ClusterOptions {
             }
         }
         return new ClusterConfig(
-                clusterToken,
+                isByToken ? discovery.token() : clusterToken,
                 listen,
                 advertise,
                 members,
-                joins || (isByDns && isBootstrapped),
+                joins || ((isByDns || isByToken) && isBootstrapped),
                 new MemberRules(maxLearners, strictReconfigCheck),
                 forceNewCluster,
                 peerMtu,

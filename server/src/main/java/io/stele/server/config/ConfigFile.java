@@ -59,6 +59,7 @@ final class ConfigFile {
 
     private static final int NO_BREAK_SPACE = 0xA0;
 
+    private static final String DISCOVERY_SECTION = "discovery-config";
     private static final String TLS_SECTION = "-transport-security";
 
     private static final List<String> TLS_KEYS = List.of(
@@ -169,12 +170,27 @@ final class ConfigFile {
         String prefix = SECTIONS.get(key);
         if (prefix == null) {
             put(key, key, value);
+        } else if (value instanceof Map<?, ?> section && key.equals(DISCOVERY_SECTION)) {
+            takeDiscovery("", section);
         } else if (value instanceof Map<?, ?> section) {
             section.forEach(
                     (name, inner) -> put(key + "." + lowerCase(name), flag(key, prefix, lowerCase(name)), inner));
         } else if (value != null) {
             throw new ConfigException(placeOfKey(key) + ": '" + key + "' must be a section with keys of its own");
         }
+    }
+
+    /** etcd nests these keys and drops their prefix. The names of the flags work, too. */
+    private void takeDiscovery(String path, Map<?, ?> section) {
+        section.forEach((name, value) -> {
+            String key = path + lowerCase(name);
+            if (key.matches("client(\\.(secure|auth))?") && (value == null || value instanceof Map)) {
+                takeDiscovery(key + ".", value == null ? Map.of() : (Map<?, ?>) value);
+            } else {
+                String flag = key.replaceFirst("^(?=token$)|^client\\.(secure\\.|auth\\.(?!token))?", "discovery-");
+                put(DISCOVERY_SECTION + "." + key, flag.replace("username", "user"), value);
+            }
+        });
     }
 
     private static String flag(String section, String prefix, String name) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * The etcd flags that have no effect here. They are accepted so that an etcd command line or configuration starts this
- * server, and each one that is set is logged. The discovery service's flags are rejected instead. Flags of older etcd
+ * server, and each one that is set is logged. The flag of v2 discovery is rejected instead. Flags of older etcd
  * versions are accepted too, and {@code --experimental-name} means {@code --name}, as since etcd 3.6.
  */
 public final class EtcdFlags {
@@ -29,8 +29,6 @@ public final class EtcdFlags {
             "enable-distributed-tracing",
             "unsafe-no-fsync",
             "debug",
-            "discovery-insecure-transport",
-            "discovery-insecure-skip-tls-verify",
             "experimental-initial-corrupt-check",
             "experimental-compact-hash-check-enabled",
             "experimental-enable-lease-checkpoint",
@@ -62,15 +60,8 @@ public final class EtcdFlags {
             "raft-read-timeout",
             "raft-write-timeout",
             "feature-gates",
-            "discovery-dial-timeout",
-            "discovery-request-timeout",
             "discovery-keepalive-time",
             "discovery-keepalive-timeout",
-            "discovery-cert",
-            "discovery-key",
-            "discovery-cacert",
-            "discovery-user",
-            "discovery-password",
             "discovery-fallback",
             "discovery-proxy",
             "logger",
@@ -97,7 +88,7 @@ public final class EtcdFlags {
             "proxy-read-timeout");
 
     /** If these were ignored, each member would bootstrap a cluster of its own. */
-    private static final Set<String> REFUSED_VALUES = Set.of("discovery", "discovery-token", "discovery-endpoints");
+    private static final Set<String> REFUSED_VALUES = Set.of("discovery");
 
     /** These may be lists in a file. */
     private static final Set<String> LISTS = Set.of(
@@ -235,7 +226,8 @@ public final class EtcdFlags {
                 continue;
             }
             if (REFUSED_VALUES.contains(name)) {
-                throw new ConfigException("--" + name + " is not supported: use --initial-cluster or --discovery-srv");
+                throw new ConfigException("--" + name
+                        + " is not supported: use --initial-cluster, --discovery-endpoints or --discovery-srv");
             }
             if (SWITCHES.contains(name) || VALUES.contains(name)) {
                 ignored.add("--" + name);

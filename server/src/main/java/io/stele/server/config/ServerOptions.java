@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -214,6 +215,20 @@ public final class ServerOptions {
 
     /** Checks everything. Throws {@link ConfigException} with one line that says what to do. */
     public ServerConfig toConfig() {
+        return toConfig(checked -> {});
+    }
+
+    /**
+     * Also waits for the other members, if a discovery token names them. Before that, {@code onChecked} gets the
+     * configuration without them.
+     */
+    public ServerConfig toConfig(Consumer<ServerConfig> onChecked) {
+        ServerConfig config = fromFlags();
+        onChecked.accept(config);
+        return cluster.discover(name, config.cluster()) ? fromFlags() : config;
+    }
+
+    private ServerConfig fromFlags() {
         if (threadingMode == ThreadingMode.INVOKER) {
             throw new ConfigException("--threading-mode must be SHARED or DEDICATED: INVOKER is for embedding");
         }

@@ -27,7 +27,6 @@ class EtcdFlagsTest {
     @Test
     void shouldRejectFlagsThatWouldSplitTheCluster() {
         assertThrows(ConfigException.class, () -> ignored("--discovery=https://discovery.etcd.io/1"));
-        assertThrows(ConfigException.class, () -> ignored("--discovery-endpoints=http://127.0.0.1:2379"));
     }
 
     @Test
