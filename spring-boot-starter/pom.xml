@@ -16,8 +16,8 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <logback.version>1.5.34</logback.version><!-- the version that Spring Boot brings -->
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
-    <spring-cloud-context.version>4.3.0</spring-cloud-context.version>
-    <spring-cloud-context-5.version>5.0.0</spring-cloud-context-5.version>
+    <spring-cloud.version>4.3.0</spring-cloud.version>
+    <spring-cloud-5.version>5.0.0</spring-cloud-5.version>
   </properties>
 
   <dependencyManagement>
@@ -87,7 +87,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
-      <version>${spring-cloud-context.version}</version>
+      <version>${spring-cloud.version}</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>
@@ -95,6 +95,23 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-commons</artifactId>
+      <version>${spring-cloud.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- The annotations on the classes above, without which the compiler warns. -->
     <dependency>
@@ -112,6 +129,59 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-testkit</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
+      <version>${spring-cloud.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.addons</groupId>
+      <artifactId>reactor-extra</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.tomcat.embed</groupId>
+      <artifactId>tomcat-embed-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot</artifactId>
+      <version>3.0.5</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -136,12 +206,42 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.stele.spring</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
+          <!-- Otherwise a second build would keep the descriptor of the first. -->
+          <forceCreation>true</forceCreation>
         </configuration>
+      </plugin>
+      <!-- An automatic module could not require the client, which is an explicit one. Spring's modules are automatic:
+           a module that reads one of them reads all, so the optional integrations need no line here. -->
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.3.0.Final</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+            <configuration>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <module>
+                <moduleInfoSource>
+                  open module io.stele.spring {
+                    requires transitive io.stele.client;
+                    requires transitive spring.boot;
+                    requires transitive spring.context;
+                    requires java.desktop;
+                    requires static org.apache.commons.logging;
+                    requires static org.reactivestreams;
+                    requires static org.yaml.snakeyaml;
+                    requires static reactor.core;
+                    exports io.stele.spring;
+                  }
+                </moduleInfoSource>
+              </module>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -152,6 +252,22 @@
             <exclude>org.springframework.boot:spring-boot-health</exclude>
           </classpathDependencyExcludes>
         </configuration>
+        <executions>
+          <!-- After packaging, because only the jar has the descriptor. -->
+          <execution>
+            <id>module-path</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>ModulePathIT</includes>
+              <systemPropertyVariables>
+                <starter.jar>${project.build.directory}/${project.build.finalName}.jar</starter.jar>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -161,7 +277,7 @@
     <profile>
       <id>slow</id>
       <properties>
-        <spring-3.artifacts>org.springframework*:*,io.micrometer:*</spring-3.artifacts>
+        <spring-3.artifacts>org.springframework*:*,io.micrometer:*,io.projectreactor*:*,org.apache.tomcat*:*,com.github.ulisesbocchio:*</spring-3.artifacts>
       </properties>
       <build>
         <plugins>
@@ -215,8 +331,18 @@
                     </dependency>
                     <dependency>
                       <groupId>org.springframework.cloud</groupId>
-                      <artifactId>spring-cloud-context</artifactId>
-                      <version>${spring-cloud-context-5.version}</version>
+                      <artifactId>spring-cloud-loadbalancer</artifactId>
+                      <version>${spring-cloud-5.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-webflux</artifactId>
+                      <version>${spring-boot-4.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-tomcat</artifactId>
+                      <version>${spring-boot-4.version}</version>
                     </dependency>
                   </additionalClasspathDependencies>
                 </configuration>

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectFactory;
@@ -26,7 +25,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Carries the differences between two scratch instances, bound before and after a change, over to the live bean: all
+ * Carries the differences between two copies of a bean, bound before and after a change, over to the live bean: all
  * of them or none. Whatever the change does not affect keeps its state.
  */
 @SuppressWarnings("ReferenceEquality") // the walk is over object graphs
@@ -34,6 +33,7 @@ final class BeanUpdate {
     private final boolean ownsResources;
     private final Deque<Runnable> undo = new ArrayDeque<>();
     private final Set<Object> updated = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final List<String> finalFields = new ArrayList<>();
     private final IdentityHashMap<Object, Object> comparing = new IdentityHashMap<>();
 
     /** @param ownsResources whether objects that cannot be compared, such as pools and locks, must stay */
@@ -41,18 +41,27 @@ final class BeanUpdate {
         this.ownsResources = ownsResources;
     }
 
-    static Object target(Object bean) {
-        Object target = AopProxyUtils.getSingletonTarget(bean);
-        return target == null ? bean : target(target);
-    }
-
     void apply(Object before, Object after, Object live) {
         try {
+            if (isContainer(live) && !isSame(before, after)) {
+                refill(live, after);
+            }
             update(before, after, live);
         } catch (RuntimeException e) {
-            undo.forEach(Runnable::run);
+            undo();
             throw e;
         }
+    }
+
+    void undo() {
+        while (!undo.isEmpty()) {
+            undo.pop().run();
+        }
+    }
+
+    /** Returns the final fields that a constructor would now give another value. */
+    List<String> finalFields() {
+        return finalFields;
     }
 
     private void update(Object before, Object after, Object live) {
@@ -95,8 +104,8 @@ final class BeanUpdate {
     private static Object get(PropertyDescriptor property, Object bean) {
         ReflectionUtils.makeAccessible(property.getReadMethod());
         try {
-            return property.getReadMethod().invoke(bean);
-        } catch (ReflectiveOperationException missing) {
+            return ReflectionUtils.invokeMethod(property.getReadMethod(), bean);
+        } catch (RuntimeException missing) {
             return null;
         }
     }
@@ -114,24 +123,27 @@ final class BeanUpdate {
                 && live != before
                 && before.getClass() == after.getClass()
                 && after.getClass() == live.getClass()
-                && isOpen(after.getClass())
+                && BeanCopy.isOpen(after.getClass())
                 && !isContainer(after);
         if (isNested && (isFinal || ClassUtils.hasConstructor(after.getClass()))) {
             update(before, after, live);
         } else if (!isFinal) {
             ReflectionUtils.setField(field, owner, after);
         } else if (live != null && after != null && (live instanceof Map || live instanceof Collection)) {
-            Object old =
-                    live instanceof Map<?, ?> map ? new LinkedHashMap<>(map) : new ArrayList<>((Collection<?>) live);
-            fill(live, after);
-            undo.push(() -> fill(live, old));
-        } else if (isSame(before, live) && (after == null || !isOpaque(after))) { // otherwise it differs by chance
-            throw new IllegalStateException("its field " + field.getName() + " is final");
+            refill(live, after);
+        } else if (after == null || !isOpaque(after)) { // otherwise it differs by chance
+            finalFields.add(field.getName());
         }
     }
 
+    private void refill(Object live, Object content) {
+        Object old = live instanceof Map<?, ?> map ? new LinkedHashMap<>(map) : new ArrayList<>((Collection<?>) live);
+        fill(live, content);
+        undo.push(() -> fill(live, old));
+    }
+
     @SuppressWarnings("unchecked") // both objects are the same field of the same class
-    private static void fill(Object live, Object content) {
+    static void fill(Object live, Object content) {
         if (content instanceof Map<?, ?> entries) {
             Map<Object, Object> map = (Map<Object, Object>) live;
             map.putAll(entries);
@@ -155,7 +167,7 @@ final class BeanUpdate {
             return false;
         }
         if (one instanceof Environment || one instanceof BeanFactory || one instanceof ObjectFactory) {
-            return true; // those of the scratch contexts
+            return true; // a new instance comes from a child factory
         }
         comparing.put(one, other);
         try {
@@ -165,7 +177,7 @@ final class BeanUpdate {
             if (one.getClass() != other.getClass()) {
                 return false;
             }
-            if (isOpen(one.getClass())) {
+            if (BeanCopy.isOpen(one.getClass())) {
                 return fields(one.getClass()).stream().allMatch(field -> isSame(read(field, one), read(field, other)));
             }
             if (one.equals(other)) {
@@ -203,19 +215,10 @@ final class BeanUpdate {
                         .toList();
     }
 
-    /** Whether objects of the class are compared by their fields. */
-    private static boolean isOpen(Class<?> type) {
-        return type.getClassLoader() != null
-                && !type.getName().startsWith("java")
-                && !type.isHidden()
-                && !Enum.class.isAssignableFrom(type)
-                && type.getModule().isOpen(type.getPackageName(), BeanUpdate.class.getModule());
-    }
-
     /** Whether neither fields, {@code equals} nor {@code toString} tell the object's value. */
     private static boolean isOpaque(Object value) {
         return !isContainer(value)
-                && !isOpen(value.getClass())
+                && !BeanCopy.isOpen(value.getClass())
                 && !hasEquals(value)
                 && value.toString().contains(Integer.toHexString(value.hashCode()));
     }
@@ -225,15 +228,9 @@ final class BeanUpdate {
     }
 
     private static List<Field> fields(Class<?> type) {
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(
-                type,
-                fields::add,
-                field -> !Modifier.isStatic(field.getModifiers())
-                        && !field.isSynthetic()
-                        && isOpen(field.getDeclaringClass())
-                        && field.trySetAccessible());
-        return fields;
+        return BeanCopy.fields(type).stream()
+                .filter(field -> !field.isSynthetic())
+                .toList();
     }
 
     private static Object read(Field field, Object owner) {

@@ -1,13 +1,14 @@
 package io.stele.spring;
 
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.locks.ReadWriteLock;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans;
@@ -18,34 +19,31 @@ import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.cloud.util.ConditionalOnBootstrapDisabled;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.Order;
+import org.springframework.context.annotation.Lazy;
 
 /**
- * Replaces the three beans behind Spring Cloud's refresh. The originals would swap the imports for sources that may be
- * empty, bind unvalidated values onto live beans, and discard scoped beans that cannot be created again. In an
- * application without a {@code stele:} import, the replacements behave like the originals.
+ * Replaces the three beans behind Spring Cloud's refresh, in an application with a {@code stele:} import. The originals
+ * keep sources that have gone, bind unvalidated values onto live beans, and destroy a scoped bean before they know
+ * that it can be created again.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(RefreshScope.class)
 @ConditionalOnProperty(name = RefreshAutoConfiguration.REFRESH_SCOPE_ENABLED, matchIfMissing = true)
+@Conditional(RefreshConfiguration.OnImport.class)
 final class CloudConfiguration {
-    /** Tells Spring Cloud's listeners of a change that the beans have already received. */
-    private static final class Applied extends EnvironmentChangeEvent {
-        private static final long serialVersionUID = 1L;
-
-        Applied(ApplicationContext context, Set<String> names) {
-            super(context, names);
-        }
-    }
-
     @Bean
-    ChangeListener steleRefreshScopeListener(ApplicationContext context) {
-        return new ChangeListener(context);
+    SmartInitializingSingleton steleRefreshScopeListener(ApplicationContext context, ConfigRefresher refresher) {
+        return () -> refresher.tellCloud(names -> {
+            try {
+                context.publishEvent(new EnvironmentChangeEvent(context, names));
+            } finally {
+                context.getBean(RefreshScope.class).refreshAll();
+            }
+        });
     }
 
     @Bean
@@ -61,6 +59,7 @@ final class CloudConfiguration {
     }
 
     @Bean
+    @Lazy(false)
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
     ConfigurationPropertiesRebinder configurationPropertiesRebinder(
             ConfigurationPropertiesBeans beans, Rebinder rebinder, ApplicationContext context) {
@@ -72,29 +71,26 @@ final class CloudConfiguration {
     @ConditionalOnBootstrapDisabled
     ConfigDataContextRefresher configDataContextRefresher(
             ConfigurableApplicationContext context, RefreshScope scope, ConfigRefresher refresher) {
-        RefreshAutoConfiguration.RefreshProperties properties = Binder.get(context.getEnvironment())
-                .bindOrCreate(
-                        RefreshAutoConfiguration.REFRESH_SCOPE_PREFIX,
-                        RefreshAutoConfiguration.RefreshProperties.class);
-        return new ConfigDataContextRefresher(context, scope, properties) {
+        return new ConfigDataContextRefresher(context, scope, new RefreshAutoConfiguration.RefreshProperties()) {
             @Override
-            protected void updateEnvironment() {
-                ConfigLoader.keeping(ConfigSource.in(context.getEnvironment()), super::updateEnvironment);
-                refresher.read();
+            public synchronized Set<String> refresh() {
+                ImportedSources.Change change = refresher.read();
+                refresher.publish(change);
+                return change.names();
+            }
+
+            /** The watch will not report again what this has read, so scoped beans get a change of Stele now. */
+            @Override
+            public synchronized Set<String> refreshEnvironment() {
+                ImportedSources.Change change = refresher.read();
+                if (change.importedNames().isEmpty()) {
+                    context.publishEvent(new EnvironmentChangeEvent(context, change.names()));
+                } else {
+                    refresher.publish(change);
+                }
+                return change.names();
             }
         };
-    }
-
-    /** Runs first, so that the application's listeners see refreshed beans. */
-    @Order(Ordered.HIGHEST_PRECEDENCE)
-    record ChangeListener(ApplicationContext context) implements ApplicationListener<SteleConfigChangedEvent> {
-        @Override
-        public void onApplicationEvent(SteleConfigChangedEvent event) {
-            if (event.getSource() == context) {
-                context.publishEvent(new Applied(context, event.names()));
-                context.getBean(RefreshScope.class).refreshAll();
-            }
-        }
     }
 
     /** Public for JMX. */
@@ -106,65 +102,77 @@ final class CloudConfiguration {
             super(beans);
             this.rebinder = rebinder;
             this.context = context;
-            rebinder.configure(
-                    name -> getNeverRefreshable().contains(name)
-                            || getNeverRefreshable()
-                                    .contains(BeanUpdate.target(context.getBean(name))
-                                            .getClass()
-                                            .getName()),
-                    super::rebind);
-        }
-
-        @Override
-        public void onApplicationEvent(EnvironmentChangeEvent event) {
-            if (!(event instanceof Applied)) {
-                super.onApplicationEvent(event);
-            }
+            rebinder.useCloudRules(this::getNeverRefreshable);
         }
 
         @Override
         public void rebind() {
-            if (!rebinder.isActive()) {
-                super.rebind();
-                return;
-            }
             rebinder.rebind();
             getBeanNames().stream()
                     .filter(name -> !context.containsLocalBean(name))
                     .forEach(super::rebind);
-            context.getBean(ConfigRefresher.class).refreshSoon(); // reports what the refresh has read
         }
     }
 
     /** Public for JMX. */
     public static final class CheckedScope extends RefreshScope {
         private ConfigurableApplicationContext context;
+        private ScopedInstances instances;
 
         @Override
         public void setApplicationContext(ApplicationContext value) {
             super.setApplicationContext(value);
             context = (ConfigurableApplicationContext) value;
+            instances = new ScopedInstances(context.getBeanFactory());
+        }
+
+        @Override
+        public Object get(String name, ObjectFactory<?> factory) {
+            try {
+                Object bean = instances.get(name, factory);
+                getErrors().remove(name);
+                return bean;
+            } catch (RuntimeException e) {
+                getErrors().put(name, e); // for the health indicator
+                throw e;
+            }
+        }
+
+        @Override
+        public void registerDestructionCallback(String name, Runnable callback) {
+            instances.onDestruction(name, callback);
+        }
+
+        @Override
+        public Object remove(String name) {
+            return instances.remove(name);
+        }
+
+        @Override
+        protected ReadWriteLock getLock(String name) {
+            return instances.callLock(name);
+        }
+
+        @Override
+        public boolean refresh(String name) {
+            String target = ScopedProxyUtils.isScopedTarget(name) ? name : ScopedProxyUtils.getTargetBeanName(name);
+            boolean isReplaced = instances.replace(target::equals);
+            if (isReplaced) {
+                context.publishEvent(new RefreshScopeRefreshedEvent(target));
+            }
+            return isReplaced;
         }
 
         @Override
         public void refreshAll() {
-            Rebinder rebinder = context.getBean(Rebinder.class);
-            if (!rebinder.isActive()) {
-                super.refreshAll();
-                return;
-            }
-            List<String> names = Stream.of(context.getBeanDefinitionNames())
-                    .filter(name -> getName()
-                            .equals(context.getBeanFactory()
-                                    .getBeanDefinition(name)
-                                    .getScope()))
-                    .toList();
-            rebinder.renew(names, name -> {
-                if (destroy(name)) { // created at once, while the properties are known to be valid
-                    context.getBean(name);
-                }
-            });
+            getErrors().clear();
+            instances.replace(name -> true);
             context.publishEvent(new RefreshScopeRefreshedEvent());
+        }
+
+        @Override
+        public void destroy() {
+            instances.destroyAll();
         }
     }
 }

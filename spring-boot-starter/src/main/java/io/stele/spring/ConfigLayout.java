@@ -27,7 +27,7 @@ record ConfigLayout(
     }
 
     /**
-     * The keys of one property source.
+     * The keys that one listing of a prefix finds.
      *
      * @param documents the keys that hold a document, with its format; of two, the later one wins
      * @param folder each other key under this prefix is one property, and overrides the documents

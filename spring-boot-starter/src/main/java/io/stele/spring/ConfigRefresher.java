@@ -9,14 +9,14 @@ import io.stele.client.SteleException;
 import io.stele.client.recipes.PrefixCache;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -24,34 +24,45 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
-/** Keeps the imported properties equal to the store, through outages and restores, while the application runs. */
+/**
+ * Follows the imported prefixes, through outages and restores. A change goes to the environment, then to the
+ * singletons, then to Spring Cloud's listeners and scope, and last to the listeners of {@link SteleConfigChangedEvent}.
+ * Listeners are called without this object's lock, because they may start a refresh.
+ */
 final class ConfigRefresher implements SmartLifecycle {
     private static final Log LOG = LogFactory.getLog(ConfigRefresher.class);
 
     private final ConfigurableApplicationContext context;
     private final Supplier<SteleClient> client;
+    private final ImportedSources sources;
     private final Rebinder rebinder;
     private final boolean isFollowing;
-    private final Map<String, PrefixCache> caches = new LinkedHashMap<>();
+    private final Map<String, PrefixCache> caches = new HashMap<>();
     private final Map<String, Position> positions = new HashMap<>();
-    private final Set<String> unreported = new HashSet<>();
 
-    private record Position(long restoreCount, long revision) {}
+    /** The keys that were read last, whether or not they were valid. */
+    private final Map<String, List<KeyValue>> latest = new LinkedHashMap<>();
 
     /** One refresh runs and one may wait, which covers all changes until it starts. */
     private final ThreadPoolExecutor refreshes;
 
+    private volatile Consumer<Set<String>> cloud = names -> {};
     private volatile boolean isRunning;
+
+    private record Position(long restoreCount, long revision) {}
 
     ConfigRefresher(
             ConfigurableApplicationContext context,
             Supplier<SteleClient> client,
+            ImportedSources sources,
             Rebinder rebinder,
             boolean isFollowing) {
         this.context = context;
         this.client = client;
+        this.sources = sources;
         this.rebinder = rebinder;
         this.isFollowing = isFollowing;
+        latest.putAll(sources.listings());
         CustomizableThreadFactory threads = new CustomizableThreadFactory("stele-config-");
         threads.setDaemon(true);
         refreshes = new ThreadPoolExecutor(
@@ -65,17 +76,66 @@ final class ConfigRefresher implements SmartLifecycle {
         refreshes.allowCoreThreadTimeOut(true);
     }
 
+    /** Sets the step that tells Spring Cloud the names of changed properties. */
+    void tellCloud(Consumer<Set<String>> step) {
+        cloud = step;
+    }
+
     @Override
     public synchronized void start() {
         isRunning = true;
         follow();
     }
 
-    private void follow() {
-        if (isRunning && isFollowing) {
-            ConfigSource.in(context.getEnvironment())
-                    .forEach(source -> caches.computeIfAbsent(source.prefix(), this::cache));
+    @Override
+    public synchronized void stop() {
+        isRunning = false;
+        follow();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    /** Reads all imports without waiting for their watches. Those that cannot be read keep their properties. */
+    synchronized ImportedSources.Change read() {
+        try {
+            for (String prefix : List.copyOf(latest.keySet())) {
+                long restoreCount = client.get().restoreCount();
+                GetResult listed = client.get().blocking().get(Bytes.of(prefix), GetOptions.DEFAULT.withPrefix());
+                note(
+                        prefix,
+                        listed.pairs(),
+                        new Position(restoreCount, listed.header().revision()));
+            }
+        } catch (SteleException e) {
+            LOG.warn("the imports from Stele keep their properties, because they cannot be read: " + e.getMessage());
         }
+        return apply();
+    }
+
+    /** Tells the listeners of a change that the environment and the singletons already have. */
+    void publish(ImportedSources.Change change) {
+        try {
+            cloud.accept(change.names());
+        } finally {
+            if (!change.importedNames().isEmpty()) {
+                LOG.info(change.importedNames().size() + " properties changed in Stele");
+                context.publishEvent(new SteleConfigChangedEvent(context, change.importedNames()));
+            }
+        }
+    }
+
+    /** A file that was loaded again may have added or removed imports. */
+    private void follow() {
+        Set<String> wanted = isRunning && isFollowing ? latest.keySet() : Set.of();
+        for (String prefix : List.copyOf(caches.keySet())) {
+            if (!wanted.contains(prefix)) {
+                caches.remove(prefix).close();
+            }
+        }
+        wanted.forEach(prefix -> caches.computeIfAbsent(prefix, this::cache));
     }
 
     private PrefixCache cache(String prefix) {
@@ -84,82 +144,50 @@ final class ConfigRefresher implements SmartLifecycle {
         return cache;
     }
 
-    /** Reads all imports now, without waiting for their watches. If the cluster is unreachable, nothing changes. */
-    synchronized void read() {
-        try {
-            for (ConfigSource source : ConfigSource.in(context.getEnvironment())) {
-                long restoreCount = client.get().restoreCount();
-                GetResult listed =
-                        client.get().blocking().get(Bytes.of(source.prefix()), GetOptions.DEFAULT.withPrefix());
-                apply(
-                        source,
-                        listed.pairs(),
-                        new Position(restoreCount, listed.header().revision()));
-            }
-        } catch (SteleException e) {
-            LOG.warn("the imports from Stele keep their properties, because they cannot be read: " + e.getMessage());
-        }
-    }
-
-    @Override
-    public synchronized void stop() {
-        isRunning = false;
-        caches.values().forEach(PrefixCache::close);
-        caches.clear();
-    }
-
-    @Override
-    public boolean isRunning() {
-        return isRunning;
-    }
-
-    void refreshSoon() {
+    private void refreshSoon() {
         refreshes.execute(() -> {
+            Thread.currentThread().setContextClassLoader(context.getClassLoader());
             try {
-                refresh();
+                ImportedSources.Change change = readCaches();
+                if (!change.names().isEmpty()) {
+                    publish(change);
+                }
             } catch (RuntimeException e) {
                 LOG.error("cannot apply a change of the configuration in Stele", e);
             }
         });
     }
 
-    private void refresh() {
-        Set<String> changed = copyCaches();
-        if (!changed.isEmpty()) {
-            LOG.info(changed.size() + " properties changed in Stele");
-            rebinder.rebind();
-            context.publishEvent(new SteleConfigChangedEvent(context, changed));
-        }
-    }
-
-    private synchronized Set<String> copyCaches() {
-        if (!isRunning) {
-            return Set.of();
-        }
-        follow(); // a refresh by Spring Cloud may have added imports
-        for (ConfigSource source : ConfigSource.in(context.getEnvironment())) {
+    private synchronized ImportedSources.Change readCaches() {
+        Map<String, List<KeyValue>> before = Map.copyOf(latest);
+        caches.forEach((prefix, cache) -> {
             long restoreCount = client.get().restoreCount();
-            PrefixCache cache = caches.get(source.prefix());
-            if (cache != null && !cache.isStale()) {
+            if (!cache.isStale()) {
                 PrefixCache.Snapshot snapshot = cache.snapshot();
-                apply(source, snapshot.pairs().values(), new Position(restoreCount, snapshot.revision()));
+                note(prefix, snapshot.pairs().values(), new Position(restoreCount, snapshot.revision()));
             }
-        }
-        Set<String> changed = new TreeSet<>(unreported);
-        unreported.clear();
-        return changed;
+        });
+        return latest.equals(before) ? ImportedSources.Change.NONE : apply();
     }
 
-    private void apply(ConfigSource source, Collection<KeyValue> pairs, Position position) {
-        Position last = positions.get(source.prefix());
-        if (last != null && last.restoreCount == position.restoreCount && last.revision > position.revision) {
-            return; // the cache lags behind a read
+    private void note(String prefix, Collection<KeyValue> pairs, Position position) {
+        Position last = positions.get(prefix);
+        boolean lagsBehindARead =
+                last != null && last.restoreCount == position.restoreCount && last.revision > position.revision;
+        if (!lagsBehindARead) {
+            positions.put(prefix, position);
+            latest.put(prefix, List.copyOf(pairs));
         }
-        positions.put(source.prefix(), position);
-        try {
-            unreported.addAll(source.replace(pairs, LOG));
-        } catch (IllegalArgumentException e) {
-            LOG.error(source.getName() + " keeps its properties: " + e.getMessage());
-        }
+    }
+
+    private ImportedSources.Change apply() {
+        rebinder.beforeChange();
+        ImportedSources.Change change = sources.update(context, latest);
+        latest.keySet().retainAll(sources.listings().keySet());
+        positions.keySet().retainAll(latest.keySet());
+        sources.listings().forEach(latest::putIfAbsent);
+        follow();
+        rebinder.rebind();
+        return change;
     }
 }

@@ -6,14 +6,12 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
-import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.core.env.StandardEnvironment;
 
 /** Resolves {@code stele:PREFIX}. Without a prefix, it is {@code config/NAME/} for {@code spring.application.name}. */
 final class ConfigResolver implements ConfigDataLocationResolver<ConfigResource> {
@@ -44,17 +42,13 @@ final class ConfigResolver implements ConfigDataLocationResolver<ConfigResource>
         Supplier<ClientContext> settings = properties.config().defer()
                 ? null
                 : () -> properties.toContext(name -> bundle(binder, name)).connectLazily(false);
-        CloudPlatform platform = binder.bind("spring.main.cloud-platform", CloudPlatform.class)
-                .orElseGet(() -> CloudPlatform.getActive(new StandardEnvironment()));
-        ConfigDocuments documents =
-                new ConfigDocuments(profiles::isAccepted, platform == null ? CloudPlatform.NONE : platform);
         String application =
                 binder.bind("spring.application.name", String.class).orElse("application");
         return binder
                 .bindOrCreate("stele.config", ConfigLayout.class)
                 .places(location.getNonPrefixedValue(SCHEME), application, profiles.getAccepted())
                 .stream()
-                .map(place -> new ConfigResource(new ConfigSource(place, documents), location.isOptional(), settings))
+                .map(place -> new ConfigResource(place, location.isOptional(), settings))
                 .toList();
     }
 

@@ -16,7 +16,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -30,7 +29,12 @@ import org.springframework.integration.support.locks.LockRegistry;
         })
 @ConditionalOnProperty(name = "stele.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(SteleProperties.class)
-@Import({HealthConfiguration.Boot3.class, HealthConfiguration.Boot4.class, CloudConfiguration.class})
+@Import({
+    HealthConfiguration.Boot3.class,
+    HealthConfiguration.Boot4.class,
+    RefreshConfiguration.class,
+    CloudConfiguration.class
+})
 public final class SteleAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
@@ -41,21 +45,6 @@ public final class SteleAutoConfiguration {
         ClientContext context = properties.toContext(name -> reloading(bundles.getObject(), name));
         customizers.orderedStream().forEach(customizer -> customizer.customize(context));
         return SteleClient.connect(context);
-    }
-
-    @Bean
-    Rebinder steleRebinder(ConfigurableApplicationContext context) {
-        return new Rebinder(context);
-    }
-
-    @Bean
-    ConfigRefresher steleConfigRefresher(
-            ConfigurableApplicationContext context,
-            ObjectProvider<SteleClient> client,
-            Rebinder rebinder,
-            SteleProperties properties) {
-        return new ConfigRefresher(
-                context, client::getObject, rebinder, properties.config().refresh());
     }
 
     private static Supplier<SSLContext> reloading(SslBundles bundles, String name) {

@@ -10,17 +10,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.core.env.EnumerablePropertySource;
 
 final class ConfigDocumentsTest {
     private static final String TEXT = "Gr\u00fc\u00dfe \u4e16\u754c";
 
     private static List<Map<String, Object>> parse(byte[] value, ConfigLayout.Format format) {
-        return new ConfigDocuments("dev"::equals, CloudPlatform.NONE)
-                .parse(new KeyValue(Bytes.of("key"), Bytes.of(value), 1, 1, 1, 0), format);
+        return ConfigDocuments.parse(new KeyValue(Bytes.of("key"), Bytes.of(value), 1, 1, 1, 0), format).stream()
+                .map(part -> Stream.of(((EnumerablePropertySource<?>) part).getPropertyNames())
+                        .collect(Collectors.<String, String, Object>toMap(name -> name, part::getProperty)))
+                .toList();
     }
 
     @ParameterizedTest
@@ -33,9 +37,8 @@ final class ConfigDocumentsTest {
     }
 
     @Test
-    void shouldReadPropertiesInLatin1WithProfiles() {
-        String text = "a=\u00fc\n#---\nspring.config.activate.on-profile=prod\na=2\n#---\n"
-                + "spring.config.activate.on-profile=test,dev\nb=3";
+    void shouldReadThePartsOfPropertiesInLatin1() {
+        String text = "a=\u00fc\n#---\nb=3";
         assertEquals(
                 List.of(Map.of("a", "\u00fc"), Map.of("b", "3")),
                 parse(text.getBytes(StandardCharsets.ISO_8859_1), ConfigLayout.Format.PROPERTIES));
@@ -47,8 +50,7 @@ final class ConfigDocumentsTest {
         for (int i = 1; i < 40; i++) {
             aliases.append(String.format(Locale.ROOT, "a%d: &a%d [*a%d, *a%d]\n", i, i, i - 1, i - 1));
         }
-        for (String yaml : List.of(
-                "a=1", "- a", "a: 1\na: 2", "a: &a [*a]", "spring.profiles: dev", "a: \u00fc", aliases.toString())) {
+        for (String yaml : List.of("a=1", "- a", "a: 1\na: 2", "a: &a [*a]", "a: \u00fc", aliases.toString())) {
             byte[] value = yaml.getBytes(StandardCharsets.ISO_8859_1);
             assertThrows(IllegalArgumentException.class, () -> parse(value, ConfigLayout.Format.YAML), yaml);
         }

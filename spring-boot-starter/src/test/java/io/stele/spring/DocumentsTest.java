@@ -79,10 +79,10 @@ final class DocumentsTest {
             assertEquals(List.of(8, List.of("w")), List.of(shop.getMaxItems(), shop.getTags()));
 
             store.put("config/shop/data", "shop:\n\tmaxItems: 9");
-            while (!app.hasLogged("keeps its properties: the key config/shop/data is not a valid yaml document")) {
-                Thread.sleep(10);
-            }
-            assertEquals("shop", app.property("c"));
+            app.awaitLog("keeps its properties: the key config/shop/data is not a valid yaml document");
+            store.put("config/shop,eu/f", "other prefix");
+            app.awaitChange("f");
+            assertEquals(List.of("shop", "other prefix"), values(app, "c f"));
             store.put("config/shop/data", "shop.maxItems: 9");
             app.awaitChange("shop.maxItems");
             assertEquals(List.of(9, List.of("new")), List.of(shop.getMaxItems(), shop.getTags()));

@@ -1,14 +1,17 @@
 package io.stele.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stele.client.Bytes;
+import io.stele.client.GetOptions;
 import io.stele.client.Op;
 import io.stele.client.SteleClient;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +33,7 @@ import org.springframework.beans.BeansException;
 
 /**
  * After any change or refresh, each bean has what a fresh start binds, or keeps all its values with a logged reason.
+ * The fresh application reads the same text from files, with the starter switched off.
  * The slow profile runs this on Spring Boot 3 and 4, with and without Spring Cloud. {@code -Dseeds} lengthens it.
  */
 @Tag("slow")
@@ -36,11 +41,12 @@ import org.springframework.beans.BeansException;
 @ExtendWith(SteleExtension.class)
 final class RefreshPropertyTest {
     private static final int STEPS = 20;
+    private static final List<String> LOCAL = List.of("2", "60", "reverse-07", "170");
     private static final String FAILS = "fails";
     private static final String SHOP = "shop-" + ShopBeans.Shop.class.getName();
     private static final String FIXED = "fixed-" + ShopBeans.Fixed.class.getName();
 
-    /** A key and its values. Those after the bar fail a conversion, a validation or an initializer; ~ is a space. */
+    /** A key and its values. Those after the bar fail a conversion, a validation or an initializer. */
     private static final List<String> KEYS = List.of(
             "shop.max-items 7 20 ${base:3} ${local} | 500 13 many ${missing}",
             "shop/tags a,b c ${currency:none},d",
@@ -54,14 +60,29 @@ final class RefreshPropertyTest {
             "made.size 2 ${base:4} | big",
             "connections.size 2 ${base:4} | big",
             "scoped.size 2 ${base:4} | big",
-            "made.name left right",
+            "made.name left capitalize-right reverse-thgir",
             "derived.name up down",
             "strict.size 2 3",
             "strict.unknown | 1",
             "fixed.size 2 3 | big",
             "base 10 30 | 200",
-            "currency USD NOK",
-            "data shop:\n~maxItems:~9\n~tags:~[p,q,r] base:~40\n---\nspring.config.activate.on-profile:~dev\nbase:~50");
+            "currency USD NOK reverse-KES",
+            "shop.messages[404] Gone reverse-tsoL");
+
+    /** A document has up to four parts, each with a condition and some of these lines. */
+    private static final List<String> CONDITIONS = List.of("", "", "dev", "prod", "dev & !prod", "[prod, dev]");
+
+    private static final List<List<String>> LINES = List.of(
+            List.of("shop.maxItems: 9", "shop.max-items: 11", "shop.MAX_ITEMS: 13"),
+            List.of("shop.tags: [p, q, r]", "shop.tags: [reverse-ts]", "shop.tags: u,v", "shop.tags: []"),
+            List.of("shop.messages: {404: Not found, 500: Sorry}", "shop.messages: {500: reverse-goL}"),
+            List.of("shop.pools: [{size: 4, name: a}, {size: 5}]", "shop.pools: [{name: b}]"),
+            List.of("shop.prices: {tea: '6', coffee: '7'}", "shop.prices: {tea: '8'}"),
+            List.of("base: 40", "base: 50"),
+            List.of("made.name: capitalize-part", "made.name: reverse-trap"));
+
+    private static final List<String> INVALID_DOCUMENTS =
+            List.of("a: [", "spring.profiles: dev", "a: 1\na: 2", "spring.config.activate.on-profile: a & b | c");
 
     static LongStream seeds() {
         return LongStream.range(0, Long.getLong("seeds", 3));
@@ -72,10 +93,10 @@ final class RefreshPropertyTest {
     void shouldBindLikeAFreshStartOrKeepAllValues(
             long seed, EmbeddedStele stele, SteleClient client, @TempDir Path directory) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-        Path file = Files.writeString(directory.resolve("local.properties"), "local=1\nshop.id=${random.uuid}");
+        Path local = Files.writeString(directory.resolve("local.properties"), "local=1\nshop.id=${random.uuid}");
         String prefix = "seed" + seed + "/";
         List<String> properties = List.of(
-                "spring.config.import=file:" + file + ",stele:" + prefix,
+                "spring.config.import=file:" + local + ",stele:" + prefix,
                 "stele.config.format=yaml",
                 "spring.profiles.active=dev");
         try (RunningApp app = start(stele, properties, "stele.config.defer=" + (seed % 3 == 2))) {
@@ -83,24 +104,30 @@ final class RefreshPropertyTest {
             shop.visits.set(42);
             String id = shop.getId();
             Map<String, String> before = describe(app);
+            Map<String, String> keys = new TreeMap<>();
             List<String> history = new ArrayList<>();
             List<String> invalid = new ArrayList<>();
             for (int step = 0; step < STEPS; step++) {
-                Map<String, Op> changes = changes(random, prefix, invalid, history);
-                changes.put("step", Op.put(Bytes.of(prefix + "step"), Bytes.of("" + step)));
-                client.kv()
-                        .txn()
-                        .then(changes.values().toArray(Op[]::new))
-                        .commit()
-                        .join();
-                app.awaitChange("step");
-                if (RunningApp.HAS_CLOUD && random.nextInt(3) == 0) {
-                    before = check(app, stele, properties, before, history);
-                    Files.writeString(file, "local=" + (1 + random.nextInt(200)) + "\nshop.id=${random.uuid}");
-                    history.add("refresh with " + Files.readAllLines(file).get(0));
-                    app.refresh();
+                if (random.nextInt(8) == 0) {
+                    String document = pick(random, INVALID_DOCUMENTS);
+                    history.add("data=" + document);
+                    assertThrows(RuntimeException.class, () -> fromFiles(stele, directory, Map.of("data", document)));
+                    client.blocking().put(prefix + "data", document);
+                    app.awaitLog("stele:" + prefix + " keeps its properties: ");
+                    assertEquals(before, describe(app), "after " + history);
                 }
-                before = check(app, stele, properties, before, history);
+                change(random, keys, invalid);
+                keys.put("step", "" + step);
+                history.add(keys.toString());
+                store(client, prefix, keys);
+                app.awaitChange("step");
+                before = check(app, fromFiles(stele, directory, keys), before, history);
+                if (RunningApp.HAS_CLOUD && random.nextInt(3) == 0) {
+                    Files.writeString(local, "local=" + pick(random, LOCAL) + "\nshop.id=${random.uuid}");
+                    history.add("refresh with " + Files.readAllLines(local).get(0));
+                    app.refresh();
+                    before = check(app, fromFiles(stele, directory, keys), before, history);
+                }
             }
             assertEquals(id, shop.getId());
             assertEquals(42, shop.visits.get());
@@ -108,46 +135,86 @@ final class RefreshPropertyTest {
         }
     }
 
-    private static Map<String, Op> changes(Random random, String prefix, List<String> invalid, List<String> history) {
-        Map<String, Op> changes = new TreeMap<>();
+    private static <T> T pick(Random random, List<T> items) {
+        return items.get(random.nextInt(items.size()));
+    }
+
+    private static void change(Random random, Map<String, String> keys, List<String> invalid) {
         if (random.nextBoolean()) {
-            invalid.forEach(key -> changes.put(key, Op.delete(Bytes.of(prefix + key))));
-            history.add("delete " + invalid);
+            invalid.forEach(keys::remove);
             invalid.clear();
         }
-        for (int i = random.nextInt(4); i >= 0; i--) {
-            List<String> words = List.of(KEYS.get(random.nextInt(KEYS.size())).split(" ", -1));
+        for (int i = random.nextInt(4); i > 0; i--) {
+            List<String> words = List.of(pick(random, KEYS).split(" ", -1));
             int choice = 1 + random.nextInt(words.size() - 1);
-            String key = words.get(0);
-            boolean isDelete = words.get(choice).equals("|") || random.nextInt(6) == 0;
-            String value = words.get(choice).replace('~', ' ');
-            changes.put(
-                    key,
-                    isDelete ? Op.delete(Bytes.of(prefix + key)) : Op.put(Bytes.of(prefix + key), Bytes.of(value)));
-            history.add(isDelete ? "delete " + key : key + "=" + value);
-            if (words.subList(0, choice).contains("|")) {
-                invalid.add(key);
+            keys.put(words.get(0), words.get(choice));
+            if (words.get(choice).equals("|") || random.nextInt(6) == 0) {
+                keys.remove(words.get(0));
+            } else if (words.subList(0, choice).contains("|")) {
+                invalid.add(words.get(0));
             }
         }
-        return changes;
+        if (!keys.isEmpty() && random.nextBoolean()) {
+            keys.remove(pick(random, List.copyOf(keys.keySet())));
+        }
+        if (random.nextBoolean()) {
+            keys.put("data", document(random));
+        }
+    }
+
+    private static String document(Random random) {
+        List<String> parts = new ArrayList<>();
+        for (int i = random.nextInt(4); i >= 0; i--) {
+            String condition = pick(random, CONDITIONS);
+            StringBuilder part =
+                    new StringBuilder(condition.isEmpty() ? "" : "spring.config.activate.on-profile: " + condition);
+            LINES.stream()
+                    .filter(lines -> random.nextBoolean())
+                    .forEach(lines -> part.append("\n").append(pick(random, lines)));
+            parts.add(part.toString());
+        }
+        return String.join("\n---\n", parts);
+    }
+
+    /** Makes the prefix equal to the keys, in one transaction. */
+    private static void store(SteleClient client, String prefix, Map<String, String> keys) {
+        Map<Bytes, Op> ops = new TreeMap<>();
+        client.blocking()
+                .get(Bytes.of(prefix), GetOptions.DEFAULT.withPrefix())
+                .pairs()
+                .forEach(pair -> ops.put(pair.key(), Op.delete(pair.key())));
+        keys.forEach((key, value) -> ops.put(Bytes.of(prefix + key), Op.put(Bytes.of(prefix + key), Bytes.of(value))));
+        client.kv().txn().then(ops.values().toArray(Op[]::new)).commit().join();
+    }
+
+    private static Map<String, String> fromFiles(EmbeddedStele stele, Path directory, Map<String, String> keys)
+            throws IOException {
+        Files.writeString(directory.resolve("data.yml"), keys.getOrDefault("data", ""));
+        Files.write(
+                directory.resolve("keys.properties"),
+                keys.keySet().stream()
+                        .filter(key -> !key.equals("data"))
+                        .map(key -> key.replace('/', '.') + "=" + keys.get(key))
+                        .toList());
+        String files = Stream.of("local.properties", "data.yml", "keys.properties")
+                .map(name -> "file:" + directory.resolve(name))
+                .collect(Collectors.joining(","));
+        List<String> properties = List.of("spring.config.import=" + files, "spring.profiles.active=dev");
+        try (RunningApp fresh =
+                start(stele, properties, "stele.enabled=false", "spring.main.lazy-initialization=true")) {
+            return describe(fresh);
+        }
     }
 
     private static Map<String, String> check(
-            RunningApp app,
-            EmbeddedStele stele,
-            List<String> properties,
-            Map<String, String> before,
-            List<String> history) {
+            RunningApp app, Map<String, String> fresh, Map<String, String> before, List<String> history) {
         Map<String, String> live = describe(app);
-        try (RunningApp fresh =
-                start(stele, properties, "spring.main.lazy-initialization=true", "stele.config.refresh=false")) {
-            describe(fresh).forEach((name, bound) -> {
-                String place = name + " after " + history + " with the log " + app.log;
-                boolean isFixed = name.equals(FIXED) || name.equals("injected");
-                assertEquals(bound.equals(FAILS) || isFixed ? before.get(name) : bound, live.get(name), place);
-                assertTrue(bound.equals(live.get(name)) || app.hasLogged(name + " keeps its values: "), place);
-            });
-        }
+        fresh.forEach((name, bound) -> {
+            String place = name + " after " + history + " with the log " + app.log;
+            boolean isFixed = name.equals(FIXED) || name.equals("injected");
+            assertEquals(bound.equals(FAILS) || isFixed ? before.get(name) : bound, live.get(name), place);
+            assertTrue(bound.equals(live.get(name)) || app.hasLogged(name + " keeps its values: "), place);
+        });
         app.log.removeIf(line -> !line.contains(FIXED) && !line.contains("injected")); // these are told only once
         return live;
     }

@@ -69,6 +69,9 @@ final class RunningApp implements AutoCloseable {
                             Stream.of(properties))
                     .map(property -> "--" + property)
                     .toArray(String[]::new));
+        } catch (RuntimeException e) {
+            logger.detachAppender(appender);
+            throw e;
         } finally {
             System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
         }
@@ -87,6 +90,12 @@ final class RunningApp implements AutoCloseable {
 
     boolean hasLogged(String text) {
         return log.stream().anyMatch(line -> line.contains(text));
+    }
+
+    void awaitLog(String text) throws InterruptedException {
+        while (!hasLogged(text)) {
+            Thread.sleep(10);
+        }
     }
 
     /** What {@code POST /actuator/refresh} does. */

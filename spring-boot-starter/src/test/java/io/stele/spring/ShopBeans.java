@@ -6,24 +6,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.env.EnvironmentPostProcessor;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.convert.converter.Converter;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 
@@ -69,10 +78,10 @@ class ShopBeans {
     @ConfigurationProperties("shop")
     public static class Shop implements Validator {
         private final Map<String, Money> prices = new TreeMap<>(Map.of("water", new Money(0)));
+        private final Map<Integer, String> messages = new TreeMap<>();
         private final List<Pool> pools = new ArrayList<>();
         private final Pool main = new Pool();
         private final Object lock = new Object();
-        private final long createdNs = System.nanoTime();
         final AtomicInteger visits = new AtomicInteger();
         private int maxItems = 5;
         private List<String> tags = List.of("new");
@@ -87,6 +96,10 @@ class ShopBeans {
 
         public Map<String, Money> getPrices() {
             return prices;
+        }
+
+        public Map<Integer, String> getMessages() {
+            return messages;
         }
 
         public List<Pool> getPools() {
@@ -165,17 +178,8 @@ class ShopBeans {
         public String toString() {
             synchronized (lock) {
                 return Arrays.asList(
-                                prices,
-                                pools,
-                                main,
-                                maxItems,
-                                tags,
-                                timeout,
-                                address,
-                                filter,
-                                doubled,
-                                currency,
-                                createdNs != 0)
+                                prices, messages, pools, main, maxItems, tags, timeout, address, filter, doubled,
+                                currency)
                         .toString();
             }
         }
@@ -244,6 +248,52 @@ class ShopBeans {
                 return name.equals("proxied") ? new ProxyFactory(bean).getProxy() : bean;
             }
         };
+    }
+
+    /** Like a library that decrypts values: it wraps the sources that exist at the start. */
+    @Bean
+    static BeanFactoryPostProcessor reversing(ConfigurableEnvironment environment) {
+        return factory -> environment.getPropertySources().forEach(source -> {
+            if (source instanceof OriginTrackedMapPropertySource inner) {
+                environment.getPropertySources().replace(inner.getName(), new Reversing(inner));
+            }
+        });
+    }
+
+    private static final class Reversing extends EnumerablePropertySource<EnumerablePropertySource<?>> {
+        Reversing(EnumerablePropertySource<?> inner) {
+            super(inner.getName(), inner);
+        }
+
+        @Override
+        public String[] getPropertyNames() {
+            return source.getPropertyNames();
+        }
+
+        @Override
+        public Object getProperty(String property) {
+            Object value = source.getProperty(property);
+            return value instanceof String text && text.startsWith("reverse-")
+                    ? new StringBuilder(text.substring(8)).reverse().toString()
+                    : value;
+        }
+    }
+
+    /** Like Spring Cloud's decryption, it adds a source with the values that it has changed. See spring.factories. */
+    static final class Capitalizing implements EnvironmentPostProcessor {
+        @Override
+        public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+            Object value = environment.getPropertySources().stream()
+                    .map(source -> source.getProperty("made.name"))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse("");
+            if (value.toString().startsWith("capitalize-")) {
+                Map<String, Object> changed =
+                        Map.of("made.name", value.toString().toUpperCase(Locale.ROOT));
+                environment.getPropertySources().addFirst(new MapPropertySource("capitalized", changed));
+            }
+        }
     }
 
     @Bean
