@@ -320,7 +320,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <includes>RefreshPropertyTest,DocumentsTest</includes>
+                  <includes>RefreshPropertyTest,DocumentsTest,DiscoveryTest</includes>
                   <classpathDependencyExcludes combine.self="override">${spring-3.artifacts}</classpathDependencyExcludes>
                   <reportNameSuffix>boot-4-cloud</reportNameSuffix>
                   <additionalClasspathDependencies>

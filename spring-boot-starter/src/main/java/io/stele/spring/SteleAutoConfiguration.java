@@ -25,7 +25,10 @@ import org.springframework.integration.support.locks.LockRegistry;
 @AutoConfiguration(
         beforeName = {
             "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration",
-            "org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration"
+            "org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration",
+            "org.springframework.cloud.client.CommonsClientAutoConfiguration",
+            "org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration",
+            "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
         })
 @ConditionalOnProperty(name = "stele.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(SteleProperties.class)
@@ -33,7 +36,8 @@ import org.springframework.integration.support.locks.LockRegistry;
     HealthConfiguration.Boot3.class,
     HealthConfiguration.Boot4.class,
     RefreshConfiguration.class,
-    CloudConfiguration.class
+    CloudConfiguration.class,
+    DiscoveryConfiguration.class
 })
 public final class SteleAutoConfiguration {
     @Bean
