@@ -53,7 +53,7 @@ final class Environment {
         }
         WatchCommand.VARIABLES.forEach(ours::remove);
         ours.forEach((name, value) -> console.complain("Warning: unrecognized environment variable " + Octets.utf8(name)
-                + (name.matches(".*(USER|PASS|PW|TOKEN|JWT).*") ? "" : "=" + value)));
+                + (name.matches(".*(USER|PASS|PW|TOKEN|JWT|SECRET|KEY|CRED|AUTH).*") ? "" : "=" + value)));
         for (Flag flag : CommandTable.ROOT.flags()) {
             if (line.given(flag.name()) != null) {
                 values.put(flag.name(), line.given(flag.name()));

@@ -24,6 +24,7 @@ import io.stele.transport.tls.Pem;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -72,6 +73,13 @@ final class JwtKey {
             }
             return key;
         } catch (IOException e) {
+            Path directory =
+                    config.privateKey() == null ? null : config.privateKey().getParent();
+            if (!(e instanceof AccessDeniedException) && (directory == null || !Files.isDirectory(directory))) {
+                // The value may be the secret itself, which has no shape to know it by.
+                throw new ConfigException("--auth-token: cannot read the file that priv-key names; it takes the name of"
+                        + " a file, not the secret");
+            }
             throw new ConfigException("--auth-token: cannot read " + config.privateKey() + ": " + e);
         } catch (GeneralSecurityException
                 | JOSEException

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.util.CachingDateFormatter;
+import io.stele.transport.Secrets;
 import java.util.List;
 
 /** Time, level and message. Logback's pattern layout would load all its converters at each start. */
@@ -11,6 +12,7 @@ final class ConsoleLogLayout extends LayoutBase<ILoggingEvent> {
     private static final int LEVEL_WIDTH = 6;
 
     private final ThrowableProxyConverter exceptions = new ThrowableProxyConverter();
+    private final Secrets secrets = Secrets.ofProcess();
 
     /** Loaded with the first line, which most commands never write. */
     private static final class Time {
@@ -29,8 +31,8 @@ final class ConsoleLogLayout extends LayoutBase<ILoggingEvent> {
                 + ' '
                 + level
                 + " ".repeat(LEVEL_WIDTH - level.length())
-                + event.getFormattedMessage()
+                + secrets.redact(String.valueOf(event.getFormattedMessage()))
                 + System.lineSeparator()
-                + exceptions.convert(event);
+                + (event.getThrowableProxy() == null ? "" : secrets.redact(exceptions.convert(event)));
     }
 }

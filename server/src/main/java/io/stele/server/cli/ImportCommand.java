@@ -98,7 +98,10 @@ final class ImportCommand implements Callable<Integer> {
             }
             return 0;
         } catch (KeySourceException e) {
-            printLine(err, "stele: " + e.getMessage());
+            printLine(
+                    err,
+                    ErrorLine.of(
+                            e.getMessage(), spec.commandLine().getParseResult().originalArgs()));
             return Main.FAILED;
         }
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.EncoderBase;
+import io.stele.transport.Secrets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -12,6 +13,8 @@ import java.util.Locale;
 final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT);
+
+    private final Secrets secrets = Secrets.ofProcess();
 
     @Override
     public byte[] headerBytes() {
@@ -33,13 +36,13 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
         line.append(",\"caller\":");
         quoted(line, caller(event));
         line.append(",\"msg\":");
-        quoted(line, event.getFormattedMessage());
+        quoted(line, secrets.redact(event.getFormattedMessage()));
         if (event.getThrowableProxy() != null) {
             line.append(",\"error\":");
             quoted(
                     line,
-                    event.getThrowableProxy().getClassName() + ": "
-                            + event.getThrowableProxy().getMessage());
+                    secrets.redact(event.getThrowableProxy().getClassName() + ": "
+                            + event.getThrowableProxy().getMessage()));
         }
         return line.append("}\n").toString().getBytes(UTF_8);
     }

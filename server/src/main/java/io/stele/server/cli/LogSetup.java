@@ -47,6 +47,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         // It warns in a container without a MAC address, which it wants only for channel IDs.
         context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         context.getLogger("net.openhft").setLevel(Level.WARN);
+        // It quotes the proxy variables and the lines of a credentials file that it cannot parse.
+        context.getLogger("software.amazon.awssdk").setLevel(Level.OFF);
         context.addTurboFilter(new ScratchLogFilter());
         takeOver(java.util.logging.Logger.getLogger(""));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

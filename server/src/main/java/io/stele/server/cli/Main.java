@@ -173,11 +173,11 @@ public final class Main implements Callable<Integer> {
         commandLine.setParameterExceptionHandler((e, arguments) -> {
             CommandLine failed = e.getCommandLine();
             failed.getErr()
-                    .println("stele: " + located(failed, e) + "; see '"
+                    .println(ErrorLine.of(located(failed, e), args) + "; see '"
                             + failed.getCommandSpec().qualifiedName() + " --help'");
             return USAGE;
         });
-        commandLine.setExecutionExceptionHandler((e, failed, result) -> exitCode(failed, e));
+        commandLine.setExecutionExceptionHandler((e, failed, result) -> exitCode(failed, e, args));
         return commandLine;
     }
 
@@ -193,24 +193,25 @@ public final class Main implements Callable<Integer> {
         return run(commandLine, flags);
     }
 
-    private static int run(CommandLine commandLine, String[] args) {
+    static int run(CommandLine commandLine, String[] args) {
         String[] today = EtcdFlags.today(commandLine.getCommandSpec(), args);
         try {
             commandLine.setDefaultValueProvider(ServerOptions.defaults(System.getenv(), today));
         } catch (ConfigException e) {
-            return exitCode(commandLine, e);
+            return exitCode(commandLine, e, List.of(args));
         }
         return commandLine.execute(today);
     }
 
-    private static int exitCode(CommandLine commandLine, Exception e) {
+    private static int exitCode(CommandLine commandLine, Exception e, List<String> args) {
         UnsupportedVersionException unsupported = unsupportedVersion(e);
         commandLine
                 .getErr()
-                .println("stele: "
-                        + (e instanceof ConfigException
+                .println(ErrorLine.of(
+                        e instanceof ConfigException
                                 ? located(commandLine, e)
-                                : firstLine(unsupported == null ? e : unsupported)));
+                                : ErrorLine.messageOf(unsupported == null ? e : unsupported),
+                        args));
         if (unsupported != null) {
             return UNSUPPORTED_VERSION;
         }
@@ -259,13 +260,8 @@ public final class Main implements Callable<Integer> {
 
     private static String located(CommandLine commandLine, Exception e) {
         return commandLine.getDefaultValueProvider() instanceof FlagDefaults defaults
-                ? defaults.locate(firstLine(e))
-                : firstLine(e);
-    }
-
-    private static String firstLine(Exception e) {
-        String message = e.getMessage() == null ? e.toString() : e.getMessage();
-        return message.lines().findFirst().orElse(message);
+                ? defaults.locate(ErrorLine.messageOf(e))
+                : ErrorLine.messageOf(e);
     }
 
     @Override

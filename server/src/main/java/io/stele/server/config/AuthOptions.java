@@ -71,7 +71,7 @@ final class AuthOptions {
                 .skip(1)
                 .map(part -> part.replaceFirst("=.*", ""))
                 .filter(name -> !JWT_OPTIONS.contains(name))
-                .map(name -> "--auth-token: ignoring the unknown option '" + name + "'")
+                .map(name -> "--auth-token: ignoring the unknown option '" + (isWord(name) ? name : "[redacted]") + "'")
                 .toList();
     }
 
@@ -81,14 +81,14 @@ final class AuthOptions {
             return null;
         }
         if (!parts.get(0).equals("jwt")) {
-            throw new ConfigException("--auth-token must begin with simple or jwt, got '" + parts.get(0) + "'");
+            throw new ConfigException("--auth-token must begin with simple or jwt" + got(parts.get(0)));
         }
         Map<String, String> options = new HashMap<>();
         for (String part : parts.subList(1, parts.size())) {
             String[] pair = part.split("=", 2);
             if (pair.length != 2) {
-                throw new ConfigException("--auth-token: expected NAME=VALUE with one of "
-                        + String.join(", ", JWT_OPTIONS) + ", got '" + part + "'");
+                throw new ConfigException(
+                        "--auth-token: expected NAME=VALUE with one of " + String.join(", ", JWT_OPTIONS) + got(part));
             }
             if (options.put(pair[0], pair[1]) != null) {
                 throw new ConfigException("--auth-token: " + pair[0] + " is given twice");
@@ -99,6 +99,15 @@ final class AuthOptions {
                 path(options.get("pub-key")),
                 path(options.get("priv-key")),
                 GoDuration.parseNs(options.getOrDefault("ttl", "5m")));
+    }
+
+    /** The flag's name invites a token or a secret as its value. */
+    private static String got(String text) {
+        return isWord(text) ? ", got '" + text + "'" : "; it takes the type of tokens, not a token or a secret";
+    }
+
+    private static boolean isWord(String text) {
+        return text.matches("[A-Za-z-]{0,12}");
     }
 
     private static Path path(String text) {

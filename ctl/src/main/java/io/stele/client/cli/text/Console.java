@@ -1,5 +1,6 @@
 package io.stele.client.cli.text;
 
+import io.stele.transport.Secrets;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -90,7 +91,7 @@ public final class Console {
 
     public void complain(String octets) {
         flush();
-        byte[] line = Octets.bytes(octets + "\n");
+        byte[] line = Octets.bytes(Secrets.ofProcess().redact(octets) + "\n");
         write(err, line, line.length);
         try {
             err.flush();
