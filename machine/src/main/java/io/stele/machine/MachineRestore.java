@@ -37,16 +37,22 @@ public final class MachineRestore {
             cursor.key().buffer().getBytes(cursor.key().offset(), key);
             system.remove(new UnsafeBuffer(key), 0, key.length);
         }
+        bump(store, revisionBump, marksCompacted);
         MachineMetadata metadata = new MachineMetadata(store.userMetadata());
-        metadata.revision(Math.addExact(metadata.revision(), revisionBump));
-        if (marksCompacted) {
-            metadata.compactRevision(metadata.revision());
-        }
         StateDigest digest = new StateDigest();
         digest.load(metadata.digestLow(), metadata.digestHigh());
         new TokenTable(new AuthTable(store, digest)).removeAll();
         metadata.digest(digest.low(), digest.high());
         MemberTable.in(store).begin(members);
         metadata.installed();
+    }
+
+    /** Adds to the newest revision. A state machine that has the store open does not notice. */
+    public static void bump(PageStore store, long revisionBump, boolean marksCompacted) {
+        MachineMetadata metadata = new MachineMetadata(store.userMetadata());
+        metadata.revision(Math.addExact(metadata.revision(), revisionBump));
+        if (marksCompacted) {
+            metadata.compactRevision(metadata.revision());
+        }
     }
 }

@@ -21,6 +21,7 @@ import java.util.Set;
  * @param dialsFromAdvertised whether traffic to peers leaves from the advertised address; always applies
  * @param isBootstrapped whether the member has a data directory, so that it may have moved since its first start
  * @param movedMembers members that the operator knows to be at other addresses than the listed ones; always applies
+ * @param revisionBump what {@code forcesNew} adds to the revision; always applies
  */
 public record ClusterConfig(
         String token,
@@ -33,7 +34,12 @@ public record ClusterConfig(
         int peerMtu,
         boolean dialsFromAdvertised,
         boolean isBootstrapped,
-        List<InitialMember> movedMembers) {
+        List<InitialMember> movedMembers,
+        long revisionBump) {
+    /** More than any cluster is likely to have committed without the surviving member. */
+    public static final long REVISION_BUMP_DEFAULT = 1_000_000_000;
+
+    private static final long REVISION_BUMP_MAX = 1_000_000_000_000_000L;
     private static final int DEFAULT_PORT = 2380;
     private static final int PEER_MTU_MIN = 576;
     private static final int PEER_MTU_MAX = 16_384;
@@ -47,9 +53,13 @@ public record ClusterConfig(
             throw new ConfigException(
                     "--peer-mtu must be between " + PEER_MTU_MIN + " and " + PEER_MTU_MAX + ", got " + peerMtu);
         }
+        if (revisionBump < 0 || revisionBump > REVISION_BUMP_MAX) {
+            throw new ConfigException("--force-new-cluster-bump-revision must be between 0 and " + REVISION_BUMP_MAX
+                    + ", got " + revisionBump);
+        }
     }
 
-    /** With all members at their listed addresses. */
+    /** With all members at their listed addresses, and the default bump. */
     @SuppressWarnings("checkstyle:ParameterNumber") // released
     public ClusterConfig(
             String token,
@@ -73,7 +83,8 @@ public record ClusterConfig(
                 peerMtu,
                 dialsFromAdvertised,
                 isBootstrapped,
-                List.of());
+                List.of(),
+                REVISION_BUMP_DEFAULT);
     }
 
     /** For a first start. */

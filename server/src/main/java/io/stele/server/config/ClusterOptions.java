@@ -89,6 +89,14 @@ final class ClusterOptions {
     private boolean forceNewCluster;
 
     @Option(
+            names = "--force-new-cluster-bump-revision",
+            paramLabel = "COUNT",
+            defaultValue = "" + ClusterConfig.REVISION_BUMP_DEFAULT,
+            description = "With --force-new-cluster, add this to the revision and compact there, so that no revision of"
+                    + " a lost write is used again. 0 keeps the revision and the history (default: ${DEFAULT-VALUE}).")
+    private long revisionBump;
+
+    @Option(
             names = "--moved-members",
             paramLabel = "MEMBERS",
             defaultValue = "",
@@ -188,7 +196,8 @@ final class ClusterOptions {
                 peerMtu,
                 FeatureGates.isEnabled(featureGates, FeatureGates.SET_MEMBER_LOCAL_ADDR),
                 isBootstrapped,
-                InitialMember.parseList("--moved-members", movedMembers));
+                InitialMember.parseList("--moved-members", movedMembers),
+                revisionBump);
     }
 
     /** etcd does not read the flag after the first start, and scripts leave anything in it. Empty if unusable. */

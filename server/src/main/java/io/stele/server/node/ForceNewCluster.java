@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.machine.MachineRestore;
 import io.stele.machine.StateMachine;
 import io.stele.membership.Membership;
 import io.stele.server.node.metadata.MemberMetadata;
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Whether the last entries of its log were committed is unknown. They are applied, because clients may have had them
  * acknowledged. Only then are the other members removed, whatever membership changes were in progress.
+ *
+ * <p>The lost members may have acknowledged further writes. As after a restore, the revision therefore jumps ahead and
+ * is marked as compacted: no revision or fencing token is issued twice, and watchers have to list again.
  */
 final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
@@ -38,8 +42,8 @@ final class ForceNewCluster {
         memberId = metadata.memberId();
     }
 
-    /** Does nothing for a member that has no cluster yet; one that has no others only applies its log. */
-    void begin() {
+    /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
+    void begin(long revisionBump) {
         if (metadata.isFenced()) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
@@ -65,13 +69,22 @@ final class ForceNewCluster {
                             + " start them again",
                     others(membership));
         }
+        if (revisionBump > 0) {
+            long revision = machine.revision();
+            MachineRestore.bump(store, revisionBump, true);
+            StateMachine.markInstalled(store);
+            LOG.warn(
+                    "--force-new-cluster continues at revision {} instead of {}, and has compacted the history",
+                    revision + revisionBump,
+                    revision);
+        }
         store.checkpoint(); // makes the applied state durable before the WAL is released
         clearVoteFloor();
-        LOG.warn("remove --force-new-cluster before the next start: it would remove every member added since");
+        LOG.warn("remove --force-new-cluster before the next start: it would remove every member added since,"
+                + " and compact again");
     }
 
     private void applyLog() {
-
         EntryView entry = new EntryView();
         for (long index = machine.appliedIndex() + 1; index <= wal.lastIndex(); index++) {
             if (!wal.read(index, entry)) {

@@ -104,7 +104,9 @@ final class StorageRecovery implements AutoCloseable {
         metadata.beginIncarnationAfter(metadata.incarnation());
         if (config.cluster().forcesNew()) {
             forkBackup();
-            new ForceNewCluster(metadata, wal, state).begin();
+            new ForceNewCluster(metadata, wal, state).begin(config.cluster().revisionBump());
+            state.close();
+            state = exchange.open();
         }
         bootstrap();
         long backupBytes = context.backup == null ? 0 : context.backup.config().walBytesMax();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.StateCheck;
 import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.StorageException;
@@ -71,6 +72,30 @@ final class ForceNewClusterTest {
         Member fourth = cluster.join("m4", added);
         assertEquals("ok", fourth.putNow("a", "3"));
         assertEquals("3", fourth.getNow("a", false));
+        assertEquals(survivor.machine().revision(), fourth.machine().revision());
+    }
+
+    @Test
+    void shouldNeverIssueTheRevisionOfALostWriteAgain() {
+        cluster = new SimCluster(3);
+        assertEquals("ok", cluster.leader().putNow("a", "1"));
+        Member survivor = cluster.follower();
+        cluster.untilCaughtUp(survivor, cluster.leader());
+        survivor.kill();
+        assertEquals("ok", cluster.leader().putNow("lost", "1"));
+        long lostRevision = cluster.leader().machine().revision();
+        cluster.others(survivor).forEach(Member::kill);
+        cluster.forcesNew = true;
+        survivor.start();
+        cluster.forcesNew = false;
+        survivor.killAndStart();
+
+        assertAlone(survivor);
+        long revision = lostRevision - 1 + ClusterConfig.REVISION_BUMP_DEFAULT;
+        assertEquals(revision, survivor.machine().compactRevision());
+        assertEquals("1", survivor.getNow("a", false));
+        assertEquals("ok", survivor.putNow("a", "2"));
+        assertEquals(revision + 1, survivor.machine().revision());
     }
 
     @Test
