@@ -30,6 +30,10 @@ public record BackupFile(
     static final Comparator<BackupFile> IN_ORDER = Comparator.comparingLong(BackupFile::afterIndex)
             .thenComparing(Comparator.comparingLong(BackupFile::index).reversed());
 
+    /** By where they end. Of two files with one state, the later one replaces the earlier after a key rotation. */
+    public static final Comparator<BackupFile> OLDEST_FIRST =
+            Comparator.comparingLong(BackupFile::index).thenComparingLong(BackupFile::timeMs);
+
     private static final String SNAPSHOT = ".snap";
     private static final String SEGMENT = ".log";
     private static final int SNAPSHOT_FIELDS = 6;

@@ -11,7 +11,7 @@ import java.util.List;
  * is the directory itself. In an object store, an empty directory does not exist.
  */
 public interface BackupStore {
-    /** Throws unless the destination is there to be written to. */
+    /** Throws unless the destination is there. Never throws {@link java.nio.file.NoSuchFileException}. */
     void checkPresent() throws IOException;
 
     /** The names in a directory, sorted. Throws {@link java.nio.file.NoSuchFileException} if it does not exist. */
@@ -52,11 +52,28 @@ public interface BackupStore {
         }
     }
 
+    default KeyRing keyRing() {
+        return KeyRing.NONE;
+    }
+
+    /** The ID of the key that encrypted a file; null without encryption. Costs one short read. */
+    default String keyIdOf(String file) throws IOException {
+        return null;
+    }
+
     /** A path as the operator knows it. */
     String describe(String path);
 
     /** A file that is being written. */
     interface Output {
+        /** Announces, before the first write, that the file will not be longer than about this. */
+        default void expect(long lengthMax) {}
+
+        /** Whether the next write need not wait for earlier ones. Waits only briefly, and throws if those failed. */
+        default boolean isReady() throws IOException {
+            return true;
+        }
+
         /** Appends the remaining bytes. */
         void write(ByteBuffer bytes) throws IOException;
 

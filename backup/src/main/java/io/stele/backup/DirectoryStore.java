@@ -14,6 +14,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -44,9 +45,20 @@ public final class DirectoryStore implements BackupStore {
         return new DirectoryStore(absolute, new DestinationGuard(absolute, dataDirectory));
     }
 
+    /**
+     * A command has no record of the mount point. It asks after it has seen files, so an empty directory is suspect.
+     */
     @Override
     public void checkPresent() throws IOException {
-        guard.checkPresent();
+        try {
+            if (guard != null) {
+                guard.checkPresent();
+            } else if (list("").isEmpty()) {
+                throw new IOException(root + " has become empty; is it still mounted?");
+            }
+        } catch (NoSuchFileException e) {
+            throw new IOException(IoFailures.describe(e) + "; is it still mounted?", e);
+        }
     }
 
     @Override

@@ -5,9 +5,16 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Words for the I/O errors whose message is only a path. */
+/** Classifies I/O errors, and has words for those whose message is only a path. */
 public final class IoFailures {
     private IoFailures() {}
+
+    /** Whether a failure is likely to last until an operator acts. It is still no proof of damage. */
+    public static boolean isRefusal(Throwable failure) {
+        return failure instanceof AccessDeniedException
+                || failure instanceof NotDirectoryException
+                || (failure instanceof RefusedException refused && refused.isLasting());
+    }
 
     /** One line that says what failed. */
     public static String describe(Exception failure) {

@@ -22,8 +22,11 @@ import java.util.regex.Pattern;
  *     MEMBER.idle                 a {@link Point}: no entry had followed it by its time
  *     MEMBER-KIND-TIME.partial    a file that is being written
  * </pre>
+ *
+ * <p>A leading zero in INDEX marks a fork: a series that begins a history of its own although it shares a past with
+ * older ones. Every release accepts such a name.
  */
-public record Series(BackupStore store, String name, long clusterId, long startIndex) {
+public record Series(BackupStore store, String name, long clusterId, long startIndex, boolean isFork) {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-\\d{8}T\\d{6}Z-(\\d{1,18})-[0-9a-f]{4}");
     private static final Pattern GROUP = Pattern.compile("log-(\\d{12}|[1-9]\\d{12,17})");
     private static final Pattern IDLE = Pattern.compile("[0-9a-f]{1,16}\\.idle");
@@ -57,19 +60,34 @@ public record Series(BackupStore store, String name, long clusterId, long startI
     }
 
     /** Names a new series. */
-    public static Series of(BackupStore store, long clusterId, long timeMs, long startIndex, short nonce) {
+    public static Series of(
+            BackupStore store, long clusterId, long timeMs, long startIndex, short nonce, boolean isFork) {
         HexFormat hex = HexFormat.of();
-        String name = hex.toHexDigits(clusterId) + "-" + TIME.format(Instant.ofEpochMilli(timeMs)) + "-" + startIndex
-                + "-" + hex.toHexDigits(nonce);
-        return new Series(store, name, clusterId, startIndex);
+        String name = hex.toHexDigits(clusterId) + "-" + TIME.format(Instant.ofEpochMilli(timeMs))
+                + (isFork ? "-0" : "-") + startIndex + "-" + hex.toHexDigits(nonce);
+        return new Series(store, name, clusterId, startIndex, isFork);
     }
 
     /** Null if the name is not that of a series. */
     public static Series parse(BackupStore store, String name) {
         Matcher match = NAME.matcher(name);
         return match.matches()
-                ? new Series(store, name, HexFormat.fromHexDigitsToLong(match.group(1)), Long.parseLong(match.group(2)))
+                ? new Series(
+                        store,
+                        name,
+                        HexFormat.fromHexDigitsToLong(match.group(1)),
+                        Long.parseLong(match.group(2)),
+                        match.group(2).matches("0.+"))
                 : null;
+    }
+
+    /** Whether a fork lies between the two, so that equal states do not make them one history. */
+    public boolean isApartFrom(Series other) {
+        return !name.equals(other.name) && (hasForkedFrom(other) || other.hasForkedFrom(this));
+    }
+
+    private boolean hasForkedFrom(Series other) {
+        return isFork && other.startIndex <= startIndex && (other.isFork || other.startIndex < startIndex);
     }
 
     public Listing list() throws IOException {
@@ -93,7 +111,7 @@ public record Series(BackupStore store, String name, long clusterId, long startI
                 listing.unknown.add(path);
             }
         }
-        listing.snapshots.sort(BackupFile.IN_ORDER);
+        listing.snapshots.sort(BackupFile.OLDEST_FIRST);
         listing.groups.sort(null);
         return listing;
     }

@@ -3,6 +3,7 @@ package io.stele.backup.agent;
 import io.stele.backup.BackupFile;
 import io.stele.backup.Point;
 import io.stele.backup.Series;
+import io.stele.backup.UnavailableException;
 import io.stele.backup.agent.BackupProblems.Activity;
 import java.io.IOException;
 import java.util.List;
@@ -35,10 +36,7 @@ public final class BackupAgent {
     /** In intervals: between two idle marks. */
     private static final int IDLE_MARK = 2;
 
-    /** A failed snapshot is retried after this many times the time that it took. */
-    private static final int SNAPSHOT_BACKOFF = 5;
-
-    private static final long SNAPSHOT_BACKOFF_NS_MAX = TimeUnit.MINUTES.toNanos(30);
+    private static final long NEW_SERIES_PAUSE_NS_MAX = TimeUnit.HOURS.toNanos(1);
     private static final long SEARCH_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final AgentContext context;
@@ -53,15 +51,22 @@ public final class BackupAgent {
     private final Bookmark bookmark;
     private final Retention retention;
     private final BackupProblems problems;
+    private final SnapshotSchedule schedule;
+    private final KeyRotation rotation;
+    private final Backoff newSeries;
     private final Wait behind = new Wait();
     private short nonce;
     private SeriesTail tail;
+
+    /**
+     * A series whose first file could not be written. Its name is used again, because its remains may be undeletable.
+     */
+    private Series unstarted;
+
     private Point seenTip;
     private long pollNs;
     private long nextPollNs;
     private long nextIdleMarkNs;
-    private long snapshotBeganNs;
-    private long nextSnapshotNs;
     private long resumedIndex = Long.MAX_VALUE;
     private long urgentIndex = BackupProgress.UNKNOWN;
     private long snapshotWantedFrom = -1;
@@ -79,15 +84,17 @@ public final class BackupAgent {
         intervalNs = TimeUnit.MILLISECONDS.toNanos(context.intervalMs());
         long nowNs = clock.nanoTime();
         bookmark = new Bookmark(context.bookmark());
-        choice = new SeriesChoice(context.store(), context.clusterId(), bookmark, NEW_SERIES * intervalNs);
+        choice = new SeriesChoice(context, bookmark, NEW_SERIES * intervalNs);
         log = new LogShipper(context, feed, context.memberId(), this::onSegmentPublished);
         snapshots = new SnapshotShipper(feed, context.memberId(), this::onSnapshotPublished);
         problems = new BackupProblems(context.store().describe(""), progress, nowNs);
-        verifier = new Verifier(context, feed, problems, clock);
+        verifier = new Verifier(context, feed, problems, clock, this::onVerified);
+        schedule = new SnapshotSchedule(context, nowNs);
+        rotation = new KeyRotation(context.store());
+        newSeries = new Backoff(intervalNs, NEW_SERIES_PAUSE_NS_MAX);
         retention = new Retention(context, verifier);
         nextPollNs = nowNs;
         nextIdleMarkNs = nowNs;
-        nextSnapshotNs = nowNs;
     }
 
     /** Takes a step; returns the work done. */
@@ -99,6 +106,9 @@ public final class BackupAgent {
 
     /** The time until a step is due without a wake-up, at most {@code otherwise}. */
     public long dueNs(long otherwise) {
+        if (snapshots.awaitsDestination()) {
+            return 1; // each step waits for it briefly
+        }
         return feed.logCall().isOpen() ? otherwise : Math.max(1, Math.min(otherwise, nextPollNs - clock.nanoTime()));
     }
 
@@ -159,6 +169,9 @@ public final class BackupAgent {
         nextPollNs = nowNs + intervalNs;
         bookmark.load();
         context.store().checkPresent();
+        if (rotation.refresh()) {
+            verifier.verifyAgain();
+        }
         List<SeriesTail> tails = choice.refresh();
         List<Point> tips = tails.stream().map(SeriesTail::tip).toList();
         feed.logCall().send(() -> feed.view(tips), view -> {
@@ -171,7 +184,9 @@ public final class BackupAgent {
     private void onView(List<SeriesTail> tails, NodeView view) throws IOException {
         boolean needsSeries = choice.update(tails, view, pollNs);
         adopt(choice.chosen());
-        if (needsSeries) {
+        if (needsSeries && !newSeries.allows(pollNs)) {
+            throw new IOException("the series that this member began last does not exist, or cannot be continued");
+        } else if (needsSeries) {
             startSeries(view);
         } else if (tail == null) {
             nextPollNs = pollNs + Math.min(intervalNs, SEARCH_NS);
@@ -180,7 +195,7 @@ public final class BackupAgent {
             boolean isWriter = view.isLeader() || tail.writerId() == context.memberId();
             deleteOldFiles(tails, isWriter, view.timeMs());
             verifier.onPoll(pollNs);
-            considerSnapshot(isWriter || needsOwnSnapshot(), view);
+            considerSnapshot(isWriter, view);
             extendLog(isWriter, view);
         }
     }
@@ -193,6 +208,7 @@ public final class BackupAgent {
             snapshots.abort();
         }
         tail = chosen;
+        unstarted = null;
         verifier.adopt(chosen);
         seenTip = null;
         snapshotWantedFrom = -1;
@@ -216,12 +232,16 @@ public final class BackupAgent {
 
     /**
      * The log begins before the first snapshot if the entries there may be in no other series, or if they can show that
-     * another series is of the same history.
+     * another series is of the same history. A fork begins after all that it shares with others.
      */
     private void startSeries(NodeView view) throws IOException {
         boolean mayLink = view.hasWholeLog() || view.relations().contains(Relation.SAME_ENTRY);
-        Point start = mayLink && !bookmark.isForked() ? view.oldest() : view.start();
-        Series series = Series.of(context.store(), context.clusterId(), view.timeMs(), start.index(), nonce++);
+        boolean isFork = choice.needsFork();
+        Point start = isFork ? view.applied() : mayLink ? view.oldest() : view.start();
+        if (unstarted == null) {
+            unstarted = Series.of(context.store(), context.clusterId(), view.timeMs(), start.index(), nonce++, isFork);
+        }
+        Series series = unstarted;
         SeriesTail started = new SeriesTail(series);
         context.store().createDirectory(series.name());
         try {
@@ -232,7 +252,9 @@ public final class BackupAgent {
             context.store().delete(series.name());
             throw e;
         }
+        unstarted = null;
         choice.onStarted(started);
+        newSeries.onAttempt(pollNs);
     }
 
     /** Marks where the log begins or continues. The next poll, at once, finds that this needs a snapshot. */
@@ -249,9 +271,11 @@ public final class BackupAgent {
         if (applied.index() <= tip.index()) {
             behind.reset();
             if (applied.index() == tip.index() && view.isCaughtUp() && (isFinishing || pollNs - nextIdleMarkNs >= 0)) {
+                bookmark.beforeIdleMark(view.timeMs(), context.intervalMs());
                 log.writeIdleMark(tail.series, tip.at(view.timeMs()));
                 nextIdleMarkNs = pollNs + IDLE_MARK * intervalNs;
                 problems.onSuccess(Activity.LOG);
+                replaceRetiredTip(isWriter);
             }
         } else if (tip.index() >= view.walAfterIndex()) {
             if (behind.hasLasted(TAKE_OVER * intervalNs, pollNs) || isWriter || isFinishing) {
@@ -265,6 +289,14 @@ public final class BackupAgent {
                     "backup: the WAL no longer holds the entries after log index {}; this directory has a gap, and"
                             + " continues with a new snapshot",
                     tip.index());
+        }
+    }
+
+    /** An empty segment under the new key takes the place of the last one, which retention can then delete. */
+    private void replaceRetiredTip(boolean isWriter) throws IOException {
+        if (isWriter && tail.tip().hasState() && rotation.hasRetiredTip(tail)) {
+            Point later = tail.tip().at(tail.tip().timeMs() + 1);
+            log.begin(tail, later, later);
         }
     }
 
@@ -285,25 +317,33 @@ public final class BackupAgent {
                 retention.deleteExpired(tail, tails, nowMs);
             }
             problems.onSuccess(Activity.RETENTION);
-        } catch (IOException e) {
+        } catch (IOException | UnavailableException e) {
             problems.onFailure(Activity.RETENTION, e, pollNs);
         }
     }
 
+    /** A failure here does not hold up the log. */
     private void considerSnapshot(boolean isWriter, NodeView view) {
-        if (!isSnapshotDue(view.timeMs())) {
-            problems.onSuccess(Activity.SNAPSHOT);
-        } else if (isWriter && !snapshots.isBusy() && pollNs - nextSnapshotNs >= 0) {
-            // A lagging member's snapshot might not reach the log that others have written.
-            if (view.applied().index() < tail.tip().index()) {
-                return;
+        try {
+            boolean isOwn = needsOwnSnapshot();
+            boolean isBroken = isOwn || !tail.isRestorable();
+            boolean isRoutine = !isBroken && schedule.isRoutineDue(tail, view.timeMs());
+            boolean isRetired = !isBroken && !isRoutine && rotation.hasRetiredSnapshot(tail);
+            boolean isRepair = !isRoutine || schedule.hasLostLast(tail);
+            if (!isBroken && !isRoutine && !isRetired) {
+                problems.onSuccess(Activity.SNAPSHOT);
+            } else if ((isWriter || isOwn)
+                    && !snapshots.isBusy()
+                    && schedule.allows(isRepair, pollNs)
+                    // A lagging member's snapshot might not reach the log that others have written.
+                    && view.applied().index() >= tail.tip().index()) {
+                schedule.onBegun(isRepair, clock.nanoTime());
+                snapshots.begin(tail.series, resumedIndex, view.timeMs(), isRetired ? tail.snapshot() : null);
             }
-            snapshotBeganNs = clock.nanoTime();
-            try {
-                snapshots.begin(tail.series, resumedIndex, view.timeMs());
-            } catch (IOException e) {
-                onSnapshotFailed(e);
-            }
+        } catch (IOException e) {
+            onSnapshotFailed(e);
+        } catch (UnavailableException e) {
+            problems.onFailure(Activity.SNAPSHOT, e, pollNs);
         }
     }
 
@@ -313,30 +353,22 @@ public final class BackupAgent {
         return verifier.isChainBroken() || (last != null && last.index() < snapshotWantedFrom);
     }
 
-    private boolean isSnapshotDue(long nowMs) {
-        BackupFile last = tail.snapshot();
-        if (!tail.isRestorable() || needsOwnSnapshot()) {
-            return true;
-        }
-        long ageMsMax = context.retentionMs() == 0
-                ? context.snapshotIntervalMs()
-                : Math.min(context.snapshotIntervalMs(), context.retentionMs());
-        return tail.tip().index() > last.index()
-                && (nowMs - last.timeMs() >= ageMsMax
-                        || tail.replayBytes() > Math.max(context.limits().replayBytes(), last.length()));
-    }
-
     private void onSnapshotPublished(BackupFile published) {
         tail.onWritten(published);
+        rotation.onSnapshotWritten();
         problems.onSuccess(Activity.SNAPSHOT);
         nextPollNs = clock.nanoTime();
-        nextSnapshotNs = nextPollNs + 1; // a poll that is under way has not seen this snapshot
+        schedule.onPublished(published, nextPollNs);
     }
 
     private void onSnapshotFailed(Exception failure) {
         long nowNs = clock.nanoTime();
-        nextSnapshotNs =
-                nowNs + Math.min(SNAPSHOT_BACKOFF_NS_MAX, intervalNs + SNAPSHOT_BACKOFF * (nowNs - snapshotBeganNs));
+        schedule.onFailed(nowNs);
         problems.onFailure(Activity.SNAPSHOT, failure, nowNs);
+    }
+
+    private void onVerified(BackupFile snapshot) {
+        schedule.onVerified(snapshot);
+        newSeries.reset();
     }
 }

@@ -1,6 +1,8 @@
 package io.stele.backup.agent;
 
 import io.stele.backup.IoFailures;
+import io.stele.backup.UnavailableException;
+import io.stele.transport.Secrets;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
@@ -34,7 +36,7 @@ final class BackupProblems {
     }
 
     void onFailure(Activity activity, Exception failure, long nowNs) {
-        String problem = IoFailures.describe(failure);
+        String problem = Secrets.ofProcess().redact(IoFailures.describe(failure)); // the status page shows it
         problems.put(activity, problem);
         progress.errorCount.incrementAndGet();
         publish();
@@ -42,7 +44,8 @@ final class BackupProblems {
             nextLogNs = nowNs + LOG_INTERVAL_NS;
             isLogged = true;
             LOG.atWarn()
-                    .setCause(failure instanceof IOException ? null : failure)
+                    .setCause(
+                            failure instanceof IOException || failure instanceof UnavailableException ? null : failure)
                     .log("backup to {} failed: {}; the member keeps serving and retries", destination, problem);
         }
     }

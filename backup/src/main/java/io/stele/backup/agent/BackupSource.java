@@ -18,8 +18,8 @@ public interface BackupSource {
      */
     record LogChunk(MutableDirectBuffer buffer, int limit, long lastIndex, Point end) {}
 
-    /** The state that a snapshot is being read from. */
-    record Pinned(SnapshotHeader header, Point point) {}
+    /** The state that a snapshot is being read from. Its snapshot is not much longer than {@code storeBytes}. */
+    record Pinned(SnapshotHeader header, Point point, long storeBytes) {}
 
     /** For the calls that the node serves at once. */
     NodeCall logCall();

@@ -9,7 +9,6 @@ import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotHeader;
 import io.stele.transport.snapshot.SnapshotReader;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -53,12 +52,7 @@ final class FileCheck implements AutoCloseable {
     boolean step() throws IOException {
         try {
             return file.isSnapshot() ? stepSnapshot() : stepSegment();
-        } catch (SnapshotException e) {
-            if (e.getCause() instanceof IOException cause && !(cause instanceof EOFException)) {
-                throw cause;
-            }
-            throw new BackupException(e.getMessage(), e);
-        } catch (UnsupportedVersionException e) {
+        } catch (SnapshotException | UnsupportedVersionException e) {
             throw new BackupException(e.getMessage(), e);
         }
     }

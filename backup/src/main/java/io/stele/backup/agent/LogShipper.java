@@ -28,6 +28,9 @@ final class LogShipper {
     private long afterIndex;
     private long wantedIndex;
 
+    /** Kept until a file is published, so that failed attempts which cannot be deleted replace each other. */
+    private long partialTimeMs;
+
     LogShipper(AgentContext context, BackupSource feed, long memberId, Listener listener) {
         this.context = context;
         this.feed = feed;
@@ -51,6 +54,7 @@ final class LogShipper {
         series = idle;
         open("idle", point);
         file.publish(series.idlePath(memberId));
+        partialTimeMs = 0;
         file = null;
     }
 
@@ -62,7 +66,8 @@ final class LogShipper {
     }
 
     private void open(String kind, Point first) throws IOException {
-        String path = series.partialPath(memberId, kind, context.wallClock().time());
+        partialTimeMs = partialTimeMs == 0 ? context.wallClock().time() : partialTimeMs;
+        String path = series.partialPath(memberId, kind, partialTimeMs);
         file = new PartialFile(series.store(), path, feed.progress());
         file.append(SegmentDescriptor.encode(series.clusterId(), first));
     }
@@ -90,6 +95,7 @@ final class LogShipper {
         series.store().createDirectory(directory);
         file.publish(BackupFile.segment(directory, afterIndex, end, memberId, file.length())
                 .path());
+        partialTimeMs = 0;
         file = null;
         feed.progress().tipIndex = end.index();
         if (feed.progress().isTipRestorable) {

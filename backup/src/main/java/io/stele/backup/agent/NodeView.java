@@ -7,6 +7,7 @@ import java.util.List;
  * What the backup's thread knows of the node at one moment.
  *
  * @param relations one for each point that was asked about
+ * @param hasPeers whether the cluster has other members
  * @param isCurrent whether the member has a leader and has applied an entry of that leader's term
  * @param isCaughtUp whether it is current and has applied all that it knows to be committed
  * @param start the oldest state of which a snapshot can be taken
@@ -18,6 +19,7 @@ import java.util.List;
 public record NodeView(
         List<Relation> relations,
         boolean isLeader,
+        boolean hasPeers,
         boolean isCurrent,
         boolean isCaughtUp,
         Point applied,

@@ -31,6 +31,16 @@ final class PartialFile {
         return length;
     }
 
+    /** See {@link BackupStore.Output#expect}. */
+    void expect(long lengthMax) {
+        output.expect(lengthMax);
+    }
+
+    /** See {@link BackupStore.Output#isReady}. */
+    boolean isReady() throws IOException {
+        return output.isReady();
+    }
+
     void append(byte[] bytes) throws IOException {
         append(ByteBuffer.wrap(bytes));
     }

@@ -6,6 +6,7 @@ import io.stele.backup.Series;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Deletes expired files, a few at a time. It deletes only what precedes a snapshot that the {@link Verifier} has read
@@ -23,6 +24,7 @@ final class Retention {
     private final long memberId;
     private final Verifier verifier;
     private BackupFile cleanedBefore;
+    private BackupFile cleanedTip;
     private boolean isUnfinished;
     private int deletionsLeft;
 
@@ -56,24 +58,25 @@ final class Retention {
             return; // a snapshot that this member could not read has not expired; it may be intact, and so may its log
         }
         BackupFile verified = verifier.verifiedSnapshot();
-        boolean isVerified = verified != null && snapshots.contains(verified) && verified.index() <= oldestKept.index();
+        boolean isVerified = verified != null && snapshots.contains(verified) && !isOlder(oldestKept, verified);
         // The log before a series' first snapshot stays until that expires: it may continue another member's series.
         boolean mustTrim = isUnfinished
                 || hasOlder(own, oldestKept)
-                || (isExpired(oldestKept.timeMs(), nowMs) && !oldestKept.equals(cleanedBefore));
+                || (isExpired(oldestKept.timeMs(), nowMs) && !isCleanedBefore(oldestKept, own));
         List<SeriesTail> past = all.stream()
                 .filter(other -> other != own
                         && other.isPassed()
                         && other.tip().index() <= oldestKept.index()
                         && isExpired(Math.max(other.tip().timeMs(), oldestKept.timeMs()), nowMs))
                 .toList();
-        if (mustTrim && isVerified && (isUnfinished || hasOlder(own, verified) || !verified.equals(cleanedBefore))) {
+        if (mustTrim && isVerified && (isUnfinished || hasOlder(own, verified) || !isCleanedBefore(verified, own))) {
             verifier.requireLength(verified);
             isUnfinished = true; // also if a deletion fails
-            isUnfinished = !deleteBefore(own, verified.index());
+            isUnfinished = !deleteBefore(own, verified);
             cleanedBefore = verified;
+            cleanedTip = own.tipFile();
         }
-        if (isVerified && verified.index() == oldestKept.index()) {
+        if (isVerified && !isOlder(verified, oldestKept)) {
             cleanedBefore = mustTrim ? oldestKept : cleanedBefore;
             for (SeriesTail other : past) {
                 verifier.requireLength(verified);
@@ -85,7 +88,17 @@ final class Retention {
     }
 
     private static boolean hasOlder(SeriesTail tail, BackupFile snapshot) {
-        return tail.listing().snapshots().get(0).index() < snapshot.index();
+        return isOlder(tail.listing().snapshots().get(0), snapshot);
+    }
+
+    private static boolean isOlder(BackupFile file, BackupFile other) {
+        return BackupFile.OLDEST_FIRST.compare(file, other) < 0;
+    }
+
+    /** The segment that was kept only as the tip can go once another has followed it. */
+    private boolean isCleanedBefore(BackupFile snapshot, SeriesTail tail) {
+        return snapshot.equals(cleanedBefore)
+                && (cleanedTip.index() > snapshot.index() || cleanedTip.equals(tail.tipFile()));
     }
 
     /** A snapshot is needed for the times up to the next one. Two members' snapshots of one state count once. */
@@ -107,22 +120,22 @@ final class Retention {
     }
 
     /** Returns whether all is deleted. The segment at the tip stays, whatever its index. */
-    private boolean deleteBefore(SeriesTail tail, long index) throws IOException {
+    private boolean deleteBefore(SeriesTail tail, BackupFile kept) throws IOException {
         for (BackupFile snapshot : tail.listing().snapshots()) {
-            if (snapshot.index() < index) {
+            if (isOlder(snapshot, kept)) {
                 store.delete(snapshot.path());
             }
         }
-        return deleteSegmentsBefore(tail, Math.min(index, tail.tip().index()));
+        return deleteSegments(tail, kept.index(), segment -> isOlder(segment, tail.tipFile()));
     }
 
-    private boolean deleteSegmentsBefore(SeriesTail tail, long index) throws IOException {
+    private boolean deleteSegments(SeriesTail tail, long lastIndex, Predicate<BackupFile> mayGo) throws IOException {
         for (long group : tail.listing().groups()) {
-            if (group >= index) {
+            if (group > lastIndex) {
                 break;
             }
             List<String> expired = tail.series.segments(group).stream()
-                    .filter(segment -> segment.index() < index)
+                    .filter(segment -> segment.index() <= lastIndex && mayGo.test(segment))
                     .map(BackupFile::path)
                     .toList();
             int count = Math.min(expired.size(), deletionsLeft);
@@ -139,7 +152,10 @@ final class Retention {
     }
 
     private void deleteWhole(SeriesTail tail) throws IOException {
-        if (!deleteBefore(tail, Long.MAX_VALUE)) {
+        for (BackupFile snapshot : tail.listing().snapshots()) {
+            store.delete(snapshot.path());
+        }
+        if (!deleteSegments(tail, Long.MAX_VALUE, segment -> isOlder(segment, tail.tipFile()))) {
             return;
         }
         for (String path : tail.listing().idleFiles()) {
@@ -148,7 +164,7 @@ final class Retention {
         for (Series.Partial partial : tail.listing().partials()) {
             store.delete(partial.path());
         }
-        if (deleteSegmentsBefore(tail, Long.MAX_VALUE)) {
+        if (deleteSegments(tail, Long.MAX_VALUE, segment -> true)) {
             store.delete(tail.series.name());
         }
     }

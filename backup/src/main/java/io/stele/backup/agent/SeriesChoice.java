@@ -1,9 +1,12 @@
 package io.stele.backup.agent;
 
+import io.stele.backup.BackupException;
 import io.stele.backup.BackupStore;
+import io.stele.backup.SegmentReader;
 import io.stele.backup.Series;
+import io.stele.backup.UnavailableException;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +20,10 @@ import org.slf4j.LoggerFactory;
  * {@code --force-new-cluster}, and gets it again when it is bootstrapped or restored again with the same flags. A
  * member therefore continues a series only if it has itself been in the state at which that series ends: its digest
  * there shows that, or else its {@link Bookmark}.
+ *
+ * <p>A copy of a member has been in that state too. Once the bookmark has shown it to be a copy, it joins only a series
+ * that another member has written in the current term. Otherwise it begins a fork, and from then on the two sides
+ * ignore each other's series.
  */
 final class SeriesChoice {
     private static final Logger LOG = LoggerFactory.getLogger(SeriesChoice.class);
@@ -26,6 +33,7 @@ final class SeriesChoice {
 
     private final BackupStore store;
     private final long clusterId;
+    private final long memberId;
     private final Bookmark bookmark;
     private final long timeoutNs;
     private final Map<String, SeriesTail> known = new TreeMap<>();
@@ -33,14 +41,16 @@ final class SeriesChoice {
     private SeriesTail chosen;
     private boolean isProven;
     private boolean isDenialLogged;
+    private boolean isIdleMarkChecked;
     private long pollCount;
     private long aheadIndex;
 
     /** {@code timeoutNs}: how long to wait for the leader's series, or to catch up with one. */
-    SeriesChoice(BackupStore store, long clusterId, Bookmark bookmark, long timeoutNs) {
+    SeriesChoice(AgentContext context, Bookmark bookmark, long timeoutNs) {
         this.bookmark = bookmark;
-        this.store = store;
-        this.clusterId = clusterId;
+        store = context.store();
+        clusterId = context.clusterId();
+        memberId = context.memberId();
         this.timeoutNs = timeoutNs;
     }
 
@@ -59,12 +69,14 @@ final class SeriesChoice {
         if (chosen != null && ++pollCount % POLLS_PER_SEARCH != 0 && hasLog(chosen)) {
             return List.of(chosen);
         }
+        checkIdleMark();
+        Series own = chosen == null ? bookmark.series(store) : chosen.series;
         List<String> names = store.list("");
         known.keySet().retainAll(names);
         List<SeriesTail> tails = new ArrayList<>();
         for (String name : names) {
             Series series = Series.parse(store, name);
-            if (series != null && series.clusterId() == clusterId) {
+            if (series != null && series.clusterId() == clusterId && (own == null || !own.isApartFrom(series))) {
                 SeriesTail tail = known.computeIfAbsent(name, absent -> new SeriesTail(series));
                 if (hasLog(tail)) {
                     tails.add(tail);
@@ -75,6 +87,26 @@ final class SeriesChoice {
             leave("its log is gone");
         }
         return tails;
+    }
+
+    /** Once, before this process writes a mark of its own. */
+    private void checkIdleMark() throws IOException {
+        Series last = bookmark.series(store);
+        if (!isIdleMarkChecked && last != null && bookmark.limitsIdleMarks()) {
+            try {
+                bookmark.checkIdleMark(SegmentReader.readPoint(store, clusterId, last.idlePath(memberId))
+                        .timeMs());
+            } catch (NoSuchFileException | BackupException | UnsupportedVersionException e) {
+                LOG.debug("backup: no idle mark to compare with: {}", e.getMessage());
+            }
+        }
+        isIdleMarkChecked = true;
+    }
+
+    /** Whether a new series must be a fork: also one that replaces a fork stays apart from the original. */
+    boolean needsFork() {
+        Series last = bookmark.series(store);
+        return bookmark.isForked() || (last != null && last.isFork());
     }
 
     /** Compares the series with the node. Returns whether a new series has to be started. */
@@ -111,7 +143,10 @@ final class SeriesChoice {
         }
         aheadIndex = furthestAhead;
         boolean mustWait = furthestAhead >= 0 ? !view.isLeader() || best < 0 : best < 0 && !view.isLeader();
-        if (mustWait && !wait.hasLasted(timeoutNs, nowNs)) {
+        // A member that was only moved sees its peers continue the series, after they have waited for the leader.
+        boolean awaitsPeers = bookmark.isForked() && view.hasPeers() && best < 0;
+        long waitNs = awaitsPeers ? (view.isLeader() ? 2 : 3) * timeoutNs : timeoutNs;
+        if ((mustWait || awaitsPeers) && !wait.hasLasted(waitNs, nowNs)) {
             return false;
         }
         if (best >= 0) {
@@ -123,6 +158,12 @@ final class SeriesChoice {
     /** One equal entry proves little: two clusters that were bootstrapped alike also have equal entries. */
     private boolean isOwnPast(SeriesTail tail, Relation relation, NodeView view) {
         long index = tail.tip().index();
+        if (bookmark.isForked()) {
+            return relation == Relation.SAME
+                    && view.hasPeers()
+                    && tail.tip().term() == view.applied().term()
+                    && tail.writerId() != memberId;
+        }
         return switch (relation) {
             case SAME -> true;
             case SAME_ENTRY -> index == 0 || bookmark.names(tail.series);
@@ -162,6 +203,7 @@ final class SeriesChoice {
         for (int i = 0; i < position; i++) {
             SeriesTail older = tails.get(i);
             if (view.relations().get(i) == Relation.SAME
+                    && !older.series.isApartFrom(chosen.series)
                     && older.isRestorable()
                     && older.tip().index() >= view.walAfterIndex()) {
                 choose(older, true);
@@ -192,15 +234,15 @@ final class SeriesChoice {
             return tail.tip() != null;
         } catch (NoSuchFileException e) {
             return false;
-        } catch (AccessDeniedException e) {
-            if (tail == chosen) {
+        } catch (UnavailableException e) {
+            if (tail == chosen || bookmark.names(tail.series) || !e.isRefusal()) {
                 throw e;
             }
             if (!isDenialLogged) {
                 LOG.warn(
-                        "backup: cannot read {}, so this member keeps a series of its own; for members with"
-                                + " different UIDs to share one, give the directory a common group and mode 2770",
-                        e.getFile());
+                        "backup: ignoring a series that this member cannot read: {}; for members with different UIDs"
+                                + " to share one, give the directory a common group and mode 2770",
+                        e.problem());
             }
             isDenialLogged = true;
             return false;

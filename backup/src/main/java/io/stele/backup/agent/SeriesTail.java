@@ -89,7 +89,7 @@ final class SeriesTail {
                     reached = segment;
                     replayBytes += segment.length();
                 }
-                if (last == null || segment.index() > last.index()) {
+                if (last == null || segment.index() > last.index() || replaces(segment, last)) {
                     last = segment;
                     tipGroup = group;
                     tipGroupFiles = segments.size();
@@ -102,6 +102,11 @@ final class SeriesTail {
             scannedGroup = tipGroup;
         }
         return last;
+    }
+
+    /** After a key rotation, an empty segment repeats the state at the end of the log. */
+    private static boolean replaces(BackupFile segment, BackupFile last) {
+        return segment.afterIndex() == last.index() && segment.revision() != 0 && segment.timeMs() > last.timeMs();
     }
 
     private boolean readTip(BackupFile file) throws IOException {
@@ -162,6 +167,11 @@ final class SeriesTail {
     /** Where the log ends; null if the series has no segment. */
     Point tip() {
         return tip;
+    }
+
+    /** The segment with which the log ends. */
+    BackupFile tipFile() {
+        return tipFile;
     }
 
     /** The member that wrote the last segment. */

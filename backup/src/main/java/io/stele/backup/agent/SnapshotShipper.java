@@ -23,6 +23,8 @@ final class SnapshotShipper {
     private PartialFile file;
     private SnapshotWriter writer;
     private Point point;
+    private BackupFile replaced;
+    private boolean isWriting;
     private BackupFile finished;
 
     SnapshotShipper(BackupSource feed, long memberId, Consumer<BackupFile> onPublished) {
@@ -32,7 +34,12 @@ final class SnapshotShipper {
     }
 
     boolean isBusy() {
-        return feed.snapshotCall().isOpen() || finished != null;
+        return feed.snapshotCall().isOpen() || awaitsDestination();
+    }
+
+    /** Whether the destination is working on earlier bytes, or on the whole file. The log goes on meanwhile. */
+    boolean awaitsDestination() {
+        return isWriting || finished != null;
     }
 
     /** The path of the file that is being written; null if there is none. */
@@ -40,8 +47,13 @@ final class SnapshotShipper {
         return file == null ? null : file.path();
     }
 
-    /** See {@link BackupSource#beginSnapshot} for {@code earliestIndex}. */
-    void begin(Series into, long earliestIndex, long timeMs) throws IOException {
+    /**
+     * See {@link BackupSource#beginSnapshot} for {@code earliestIndex}.
+     *
+     * @param intact a snapshot that may be of the same state and must not be overwritten; or null
+     */
+    void begin(Series into, long earliestIndex, long timeMs, BackupFile intact) throws IOException {
+        replaced = intact;
         series = into;
         file = new PartialFile(series.store(), series.partialPath(memberId, "snap", timeMs), feed.progress());
         feed.snapshotCall().send(() -> feed.beginSnapshot(earliestIndex), this::onPinned);
@@ -49,6 +61,7 @@ final class SnapshotShipper {
 
     /** Deletes the file and releases the pinned state, at once or when the open call returns. */
     void abort() {
+        isWriting = false;
         finished = null;
         if (file != null) {
             file.discard();
@@ -71,13 +84,21 @@ final class SnapshotShipper {
             return;
         }
         point = pinned.point();
+        if (replaced != null && replaced.index() == point.index()) {
+            point = point.at(Math.max(point.timeMs(), replaced.timeMs() + 1));
+        }
+        file.expect(pinned.storeBytes());
         writer = new SnapshotWriter();
         file.append(buffer, writer.header(buffer, 0, pinned.header()));
         requestChunk();
     }
 
-    private void requestChunk() {
-        feed.snapshotCall().send(() -> feed.readSnapshot(buffer), this::onChunk);
+    private boolean requestChunk() throws IOException {
+        isWriting = !file.isReady();
+        if (!isWriting) {
+            feed.snapshotCall().send(() -> feed.readSnapshot(buffer), this::onChunk);
+        }
+        return !isWriting;
     }
 
     private void onChunk(SnapshotChunk chunk) throws IOException {
@@ -101,6 +122,9 @@ final class SnapshotShipper {
 
     /** Takes a step; returns whether there was one. */
     boolean doWork() throws IOException {
+        if (isWriting) {
+            return requestChunk();
+        }
         return finished != null ? publish() : feed.snapshotCall().resume();
     }
 

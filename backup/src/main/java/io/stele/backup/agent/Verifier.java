@@ -8,6 +8,7 @@ import io.stele.backup.agent.BackupProblems.Activity;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each step waits for the node's background budget. Between two passes it rests in proportion to what it has read,
  * because an object store charges for bytes and requests.
+ *
+ * <p>Only bytes that fail a check make a file damaged. One that is not delivered is tried again, ever more rarely, and
+ * the backup counts as failing until a whole pass succeeds.
  */
 final class Verifier {
     private static final Logger LOG = LoggerFactory.getLogger(Verifier.class);
@@ -32,14 +36,16 @@ final class Verifier {
     private static final int BYTES_PER_INTERVAL = 16 * 1024;
     private static final long REST_MS_MAX = TimeUnit.HOURS.toMillis(24);
 
-    /** A file that cannot be read this many times in a row, while the destination works, counts as damaged. */
-    private static final int FAILURES_MAX = 3;
+    private static final long RETRY_PAUSE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     private final AgentContext context;
     private final BackupSource feed;
     private final BackupProblems problems;
     private final NanoClock clock;
     private final long intervalNs;
+    private final Consumer<BackupFile> onPassed;
+    private final Backoff retries;
+    private final Backoff wantedRetries;
     private SeriesTail tail;
     private FileCheck check;
     private FileCheck retry;
@@ -55,15 +61,24 @@ final class Verifier {
     private BackupFile wanted;
     private BackupFile verified;
     private BackupFile damaged;
-    private BackupFile unreadable;
-    private int failureCount;
+    private BackupFile undelivered;
+    private BackupFile undeliveredWanted;
+    private Exception wantedFailure;
 
-    Verifier(AgentContext context, BackupSource feed, BackupProblems problems, NanoClock clock) {
+    Verifier(
+            AgentContext context,
+            BackupSource feed,
+            BackupProblems problems,
+            NanoClock clock,
+            Consumer<BackupFile> onPassed) {
         this.context = context;
         this.feed = feed;
         this.problems = problems;
         this.clock = clock;
         intervalNs = TimeUnit.MILLISECONDS.toNanos(context.intervalMs());
+        this.onPassed = onPassed;
+        retries = new Backoff(intervalNs / 2, RETRY_PAUSE_NS_MAX);
+        wantedRetries = new Backoff(intervalNs / 2, RETRY_PAUSE_NS_MAX);
     }
 
     /** Starts over with another series, or with none. */
@@ -71,6 +86,7 @@ final class Verifier {
         abort();
         tail = chosen;
         retry = null;
+        retries.reset();
         passSnapshot = null;
         wanted = null;
         verified = null;
@@ -79,6 +95,14 @@ final class Verifier {
         nextLengthCheckNs = nextPassNs + REST_MIN * intervalNs;
         feed.progress().verifiedTimeMs = 0;
         problems.onSuccess(Activity.VERIFICATION);
+    }
+
+    /** Forgets what has been read, because a key that it needed may be gone. */
+    void verifyAgain() {
+        abort();
+        retry = null;
+        verified = null;
+        passSnapshot = null;
     }
 
     /** Whether a damaged file lies between the newest snapshot and the end of the log. */
@@ -91,9 +115,12 @@ final class Verifier {
         return verified;
     }
 
-    /** Asks for a snapshot to be read. */
-    void request(BackupFile snapshot) {
+    /** Asks for a snapshot to be read. Throws for as long as the destination does not deliver it. */
+    void request(BackupFile snapshot) throws IOException {
         wanted = check != null && check.file.equals(snapshot) ? null : snapshot;
+        if (snapshot.equals(undeliveredWanted)) {
+            throw new IOException("old files cannot expire: " + IoFailures.describe(wantedFailure), wantedFailure);
+        }
     }
 
     /** The last check of a verified snapshot before older files are deleted. */
@@ -113,14 +140,18 @@ final class Verifier {
         if (feed.verifyCall().isOpen() || !tail.isRestorable() || isChainBroken()) {
             return;
         }
-        if (retry != null) {
-            check = retry;
-            retry = null;
+        boolean isNew = !newest.equals(passSnapshot);
+        if (!isNew && !retries.allows(nowNs)) {
+            return;
+        }
+        check = isNew ? null : retry; // a pass continues with the file that was not delivered
+        retry = null;
+        if (check != null) {
             awaitBudget(0);
             return;
         }
-        boolean isPassDue = nowNs - nextPassNs >= 0 || !newest.equals(passSnapshot);
-        if (wanted != null && (!isPassDue || endIndex >= 0)) { // they take turns
+        boolean isPassDue = nowNs - nextPassNs >= 0 || isNew;
+        if (wanted != null && wantedRetries.allows(nowNs) && (!isPassDue || endIndex >= 0)) { // they take turns
             begin(wanted, -1);
             wanted = null;
         } else if (isPassDue) {
@@ -181,7 +212,14 @@ final class Verifier {
         abort();
         verified = file.isSnapshot() ? file : verified;
         wanted = file.equals(wanted) ? null : wanted;
-        unreadable = file.equals(unreadable) ? null : unreadable;
+        if (endIndex < 0 || file.equals(undeliveredWanted)) {
+            undeliveredWanted = null;
+            wantedRetries.reset();
+        }
+        if (file.equals(undelivered)) {
+            undelivered = null;
+            retries.reset();
+        }
         if (endIndex < 0) {
             return;
         }
@@ -203,6 +241,7 @@ final class Verifier {
         damaged = null;
         feed.progress().verifiedTimeMs = context.wallClock().time();
         problems.onSuccess(Activity.VERIFICATION);
+        onPassed.accept(passSnapshot);
     }
 
     @FunctionalInterface
@@ -219,21 +258,23 @@ final class Verifier {
         } catch (BackupException e) {
             onDamaged(file, new IOException(e.getMessage(), e));
         } catch (IOException | RuntimeException e) {
-            failureCount = file.equals(unreadable) ? failureCount + 1 : 1;
-            unreadable = file;
-            if (failureCount < FAILURES_MAX) {
-                retry = check == null ? null : check.again();
-                problems.onFailure(Activity.VERIFICATION, e, clock.nanoTime());
-            } else {
-                onDamaged(file, e);
+            if (check != null && endIndex < 0) {
+                undeliveredWanted = file;
+                wantedFailure = e;
+                wantedRetries.onAttempt(clock.nanoTime());
+                abort();
+                return;
             }
+            undelivered = file;
+            retry = check == null ? null : check.again();
+            retries.onAttempt(clock.nanoTime());
+            problems.onFailure(Activity.VERIFICATION, e, clock.nanoTime());
         }
         abort();
         nextPassNs = clock.nanoTime(); // only a whole pass ends the problem
     }
 
     private void onDamaged(BackupFile file, Exception failure) {
-        unreadable = null;
         verified = file.equals(verified) ? null : verified;
         passSnapshot = null;
         wanted = null;

@@ -12,7 +12,7 @@
  *       forgotten; times get coarser.
  *   <li>WAL: {@code --backup-wal-bytes}, a quarter of the free space, nothing on a full disk. A gap, and a new
  *       snapshot.
- *   <li>Read view: Released after 30 s without progress, and on a full disk. The snapshot is retried.
+ *   <li>Read view: Released after 15 minutes without progress, and on a full disk. The snapshot is retried.
  * </ul>
  *
  * <p>Snapshots and verification share 3 % of a busy node's time. A member's verification checks checksums and that the

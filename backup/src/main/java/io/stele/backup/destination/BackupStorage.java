@@ -11,8 +11,10 @@ import java.util.regex.Pattern;
  * @param s3Endpoint the URL of another vendor's service; null for AWS
  * @param keyFile the keys that encrypt it; null for none
  * @param isCompressed whether new files are compressed
+ * @param allowsUnencrypted whether a member without a key file may write beside encrypted series
  */
-public record BackupStorage(String s3Url, String s3Endpoint, Path keyFile, boolean isCompressed) {
+public record BackupStorage(
+        String s3Url, String s3Endpoint, Path keyFile, boolean isCompressed, boolean allowsUnencrypted) {
     /** Plain files in a directory. */
     public static final BackupStorage PLAIN = new BackupStorage(null, null, null, false);
 
@@ -24,6 +26,11 @@ public record BackupStorage(String s3Url, String s3Endpoint, Path keyFile, boole
         } else if (s3Endpoint != null) {
             throw new IllegalArgumentException("--backup-s3-endpoint needs --backup-dir s3://BUCKET/PREFIX");
         }
+    }
+
+    /** Never writes plain text beside encrypted series. */
+    public BackupStorage(String s3Url, String s3Endpoint, Path keyFile, boolean isCompressed) {
+        this(s3Url, s3Endpoint, keyFile, isCompressed, false);
     }
 
     /** Whether a destination is meant as a URL and not as a directory. */

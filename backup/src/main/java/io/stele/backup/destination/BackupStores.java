@@ -2,6 +2,7 @@ package io.stele.backup.destination;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupStore;
+import io.stele.backup.CheckedStore;
 import io.stele.backup.DirectoryStore;
 import io.stele.backup.pack.KeyFile;
 import io.stele.backup.pack.PackedStore;
@@ -20,7 +21,8 @@ import java.util.function.Consumer;
  */
 public record BackupStores(Path directory, BackupStorage storage) {
     /** From the values of the flags, each of which may be null or empty. Throws {@link IllegalArgumentException}. */
-    public static BackupStores parse(String destination, String s3Endpoint, String keyFile, boolean isCompressed) {
+    public static BackupStores parse(
+            String destination, String s3Endpoint, String keyFile, boolean isCompressed, boolean allowsUnencrypted) {
         boolean isUrl = isSet(destination) && BackupStorage.isUrl(destination);
         return new BackupStores(
                 isSet(destination) && !isUrl ? Path.of(destination) : null,
@@ -28,7 +30,8 @@ public record BackupStores(Path directory, BackupStorage storage) {
                         isUrl ? destination : null,
                         isSet(s3Endpoint) ? s3Endpoint : null,
                         isSet(keyFile) ? Path.of(keyFile) : null,
-                        isCompressed));
+                        isCompressed,
+                        allowsUnencrypted));
     }
 
     private static boolean isSet(String value) {
@@ -37,25 +40,45 @@ public record BackupStores(Path directory, BackupStorage storage) {
 
     /** Reads the key file, and does no I/O on the destination. */
     public BackupStore forMember(Path dataDirectory) throws IOException {
-        BackupStore store =
-                storage.s3Url() == null ? DirectoryStore.forMember(directory, dataDirectory) : S3Store.forMember(s3());
+        return forMember(
+                storage.s3Url() == null
+                        ? DirectoryStore.forMember(directory, dataDirectory)
+                        : S3Store.forWriting(s3()));
+    }
+
+    /** Likewise, on a destination that is open. */
+    public BackupStore forMember(BackupStore destination) throws IOException {
+        BackupStore store = CheckedStore.forMember(destination);
         if (storage.keyFile() != null) {
             return PackedStore.encrypted(store, KeyFile.read(storage.keyFile()), storage.isCompressed());
         }
-        return storage.isCompressed() ? PackedStore.compressed(store) : store;
+        BackupStore guarded = storage.allowsUnencrypted() ? store : new PlainTextGuard(store);
+        return storage.isCompressed() ? PackedStore.compressed(guarded) : guarded;
     }
 
-    /** {@code ignoresEncrypted}: whether, without a key file, encrypted series are passed over instead of refused. */
-    public BackupStore forReading(boolean ignoresEncrypted, Consumer<String> warnings) throws IOException {
-        BackupStore store = storage.s3Url() == null ? DirectoryStore.forReading(directory) : S3Store.forReading(s3());
+    /** The destination as it is, for a command. Does no I/O. */
+    public BackupStore destination(boolean allowsDeleting) {
+        if (storage.s3Url() == null) {
+            return DirectoryStore.forReading(directory);
+        }
+        return allowsDeleting ? S3Store.forWriting(s3()) : S3Store.forReading(s3());
+    }
+
+    /**
+     * The series in a destination that the key file, or its absence, selects.
+     *
+     * @param ignoresEncrypted whether, without a key file, encrypted series are passed over instead of refused
+     */
+    public BackupStore forReading(BackupStore store, boolean ignoresEncrypted, Consumer<String> warnings)
+            throws IOException {
         return storage.keyFile() == null
                 ? unencrypted(store, ignoresEncrypted)
                 : PackedStore.encryptedForReading(store, keysFor(store, warnings));
     }
 
     /** Like {@link #forReading}, but a series whose key is gone can still be deleted. */
-    public BackupStore forPruning(boolean ignoresEncrypted, Consumer<String> warnings) throws IOException {
-        BackupStore store = storage.s3Url() == null ? DirectoryStore.forReading(directory) : S3Store.forPruning(s3());
+    public BackupStore forPruning(BackupStore store, boolean ignoresEncrypted, Consumer<String> warnings)
+            throws IOException {
         return storage.keyFile() == null
                 ? unencrypted(store, ignoresEncrypted)
                 : PackedStore.encrypted(store, keysFor(store, warnings), false);

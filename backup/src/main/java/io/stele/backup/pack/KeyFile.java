@@ -14,6 +14,7 @@ import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
 import com.google.crypto.tink.streamingaead.PredefinedStreamingAeadParameters;
 import com.google.crypto.tink.streamingaead.StreamingAeadConfig;
 import io.stele.backup.IoFailures;
+import io.stele.backup.KeyRing;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,6 +68,10 @@ public final class KeyFile {
     /** Oldest first. */
     public synchronized List<String> ids() {
         return keys.keySet().stream().map(Key::name).toList();
+    }
+
+    public synchronized KeyRing ring() {
+        return new KeyRing(ids(), primaryId());
     }
 
     public String primaryId() {

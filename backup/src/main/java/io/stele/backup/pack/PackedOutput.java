@@ -48,6 +48,16 @@ final class PackedOutput implements BackupStore.Output {
     }
 
     @Override
+    public void expect(long lengthMax) {
+        output.expect(lengthMax);
+    }
+
+    @Override
+    public boolean isReady() throws IOException {
+        return output.isReady();
+    }
+
+    @Override
     public void write(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             int count = Math.min(bytes.remaining(), pending.remaining());

@@ -5,6 +5,7 @@ import static io.stele.backup.pack.PackDescriptor.TAIL_LENGTH;
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
+import io.stele.backup.KeyRing;
 import io.stele.backup.MissingKeyException;
 import io.stele.backup.Series;
 import java.io.ByteArrayInputStream;
@@ -63,10 +64,8 @@ public final class PackedStore implements BackupStore {
             String name = names.get(i);
             boolean isSnapshot = BackupFile.parse(series, name) != null;
             if (isSnapshot || (keyId == null && name.contains(".") && !name.endsWith(".partial"))) {
-                String path = series + "/" + name;
                 try {
-                    keyId = Key.name(PackDescriptor.decode(store.readTail(path, TAIL_LENGTH), path, "encrypted")
-                            .keyId());
+                    keyId = keyIdOfFile(store, series + "/" + name);
                     isOfSnapshot = isSnapshot;
                 } catch (BackupException | NoSuchFileException e) {
                     // another file may tell
@@ -133,6 +132,21 @@ public final class PackedStore implements BackupStore {
             throw new MissingKeyException(problem);
         }
         throw new BackupException(problem);
+    }
+
+    @Override
+    public KeyRing keyRing() {
+        return keys == null ? KeyRing.NONE : keys.ring();
+    }
+
+    @Override
+    public String keyIdOf(String file) throws IOException {
+        return keys == null ? null : keyIdOfFile(store, stored(file));
+    }
+
+    private static String keyIdOfFile(BackupStore store, String path) throws IOException {
+        return Key.name(PackDescriptor.decode(store.readTail(path, TAIL_LENGTH), store.describe(path), "encrypted")
+                .keyId());
     }
 
     @Override

@@ -2,11 +2,10 @@ package io.stele.backup.restore;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupStore;
-import io.stele.backup.IoFailures;
 import io.stele.backup.Series;
+import io.stele.backup.UnavailableException;
 import io.stele.storage.file.DiskFileStore;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +20,12 @@ import java.util.stream.Collectors;
 public record Catalog(String directory, List<History> histories) {
     /** {@code warnings} is told of the files that are ignored. Throws if the directory holds no backup. */
     public static Catalog read(BackupStore store, Consumer<String> warnings) throws IOException {
-        Reading reading = new Reading(store, warnings);
+        return read(store, false, warnings);
+    }
+
+    /** {@code skipsRefused}: whether to go on without the series that this user may not list. */
+    public static Catalog read(BackupStore store, boolean skipsRefused, Consumer<String> warnings) throws IOException {
+        Reading reading = new Reading(store, skipsRefused, warnings);
         List<List<SeriesContent>> groups = new ArrayList<>();
         for (SeriesContent content : contents(store.list(""), reading)) {
             groupOf(content, groups, reading).add(content);
@@ -51,8 +55,15 @@ public record Catalog(String directory, List<History> histories) {
                 }
             } catch (NoSuchFileException e) {
                 // it has just expired
-            } catch (AccessDeniedException e) {
-                reading.warn("ignoring a series: " + IoFailures.describe(e));
+            } catch (UnavailableException e) {
+                if (!e.isRefusal()) {
+                    throw e;
+                }
+                if (!reading.skipsRefused) {
+                    throw e.advising("; that series may hold the newest writes: run the command again with access to"
+                            + " it, or with --ignore-unreadable to do without it");
+                }
+                reading.warn("ignoring a series: " + e.problem());
             }
         }
         contents.removeIf(content -> content.last() == null);
@@ -116,6 +127,9 @@ public record Catalog(String directory, List<History> histories) {
     private static List<SeriesContent> groupOf(SeriesContent content, List<List<SeriesContent>> groups, Reading reading)
             throws IOException {
         for (List<SeriesContent> group : groups) {
+            if (group.stream().anyMatch(other -> other.series().isApartFrom(content.series()))) {
+                continue;
+            }
             for (SeriesContent longer : group) {
                 if (longer.series().clusterId() == content.series().clusterId()
                         && Lineage.compare(longer, content, reading) == Lineage.Verdict.SAME) {

@@ -2,11 +2,12 @@ package io.stele.backup.restore;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
+import io.stele.backup.UnavailableException;
 import java.io.IOException;
 
 /**
- * Repeats a replay with other files when one is damaged, or expires while it is being read. It never settles for an
- * earlier state than was asked for.
+ * Repeats a replay with other files when one is damaged, is not delivered, or expires while it is being read. It never
+ * settles for an earlier state than was asked for, and suggests one only if the destination delivered every file.
  */
 public final class Fallback {
     private static final int ATTEMPTS_MAX = 100;
@@ -28,7 +29,16 @@ public final class Fallback {
 
     /** Returns the target that was reached; null if the plan had none. */
     public static Target run(History listed, Plan plan, Attempt attempt) throws IOException {
+        try {
+            return repeat(listed, plan, attempt);
+        } catch (BackupException e) {
+            throw listed.reading().verdictOn(e);
+        }
+    }
+
+    private static Target repeat(History listed, Plan firstPlan, Attempt attempt) throws IOException {
         History history = listed;
+        Plan plan = firstPlan;
         UnusableFileException failure = null;
         Target failed = null;
         for (int count = 0; count < ATTEMPTS_MAX; count++) {
@@ -51,6 +61,14 @@ public final class Fallback {
                     throw e;
                 }
                 failure = e;
+                failed = target;
+            } catch (UnavailableException e) {
+                if (target == null || e.file() == null) {
+                    throw e;
+                }
+                history.reading().onUnavailable(e);
+                plan = target::in; // without that file, a time might be taken for an earlier state
+                failure = new UnusableFileException(e.file(), e.problem(), null);
                 failed = target;
             }
             if (failure.file().isSnapshot() || failure.getCause() == null) {

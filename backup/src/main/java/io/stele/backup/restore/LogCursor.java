@@ -5,6 +5,7 @@ import io.stele.backup.BackupFile;
 import io.stele.backup.IoFailures;
 import io.stele.backup.SegmentIndex;
 import io.stele.backup.SegmentReader;
+import io.stele.backup.UnavailableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,8 @@ final class LogCursor implements AutoCloseable {
         } catch (BackupException | IOException e) {
             failed = reader.file();
             failure = unusable(failed, e);
+        } catch (UnavailableException e) {
+            throw e.in(reader.file());
         }
         for (BackupFile file : segmentsAfter(series, index)) {
             close();
@@ -62,6 +65,8 @@ final class LogCursor implements AutoCloseable {
             } catch (BackupException | IOException e) {
                 failure = failure == null ? unusable(file, e) : failure;
                 continue;
+            } catch (UnavailableException e) {
+                throw e.in(file);
             }
             if (failure != null) {
                 reading.warn(failure.getMessage() + "; using another copy of its entries");

@@ -5,6 +5,7 @@ import io.stele.backup.BackupFile;
 import io.stele.backup.IoFailures;
 import io.stele.backup.SegmentDescriptor;
 import io.stele.backup.SegmentReader;
+import io.stele.backup.UnavailableException;
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.index.AbsentKeyIndex;
@@ -98,6 +99,8 @@ public final class Replay implements RestoreSource {
             String message = IoFailures.describe(e);
             throw new UnusableFileException(
                     file, message.contains(description) ? message : description + ": " + message, e);
+        } catch (UnavailableException e) {
+            throw e.in(file);
         }
         machine = new StateMachine(store, new AbsentKeyIndex(), limits);
         machine.listener(listener);

@@ -56,6 +56,11 @@ public record Target(History history, BackupFile snapshot, long index, long revi
         return new Target(history, snapshot, span.last().index(), revision);
     }
 
+    /** The same state, from the files of another listing. */
+    Target in(History relisted) {
+        return revision == ANY ? atIndex(relisted, index) : atRevision(relisted, revision);
+    }
+
     /** The last state that some member had applied by this time. */
     public static Target atTime(History history, long timeMs) throws IOException {
         long index = -1;

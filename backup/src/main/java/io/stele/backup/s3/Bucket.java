@@ -1,17 +1,17 @@
 package io.stele.backup.s3;
 
+import io.stele.backup.RefusedException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.Map;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -36,9 +36,9 @@ final class Bucket {
 
     private final Clients clients;
 
-    Bucket(S3Location location, int attemptCount) {
+    Bucket(S3Location location, int attemptCount, Map<String, String> environment) {
         this.location = location;
-        clients = new Clients(location, attemptCount);
+        clients = new Clients(location, attemptCount, environment);
     }
 
     String name() {
@@ -58,6 +58,8 @@ final class Bucket {
         return send(path, all -> request.apply(all.patient()));
     }
 
+    /** The library's exceptions are not passed on as causes, because they may quote a credential. */
+    @SuppressWarnings("UnusedException")
     private <T> T send(String path, Function<Clients, T> request) throws IOException {
         try {
             return request.apply(clients);
@@ -65,14 +67,25 @@ final class Bucket {
             if (Refusal.codeOf(e).equals("NoSuchKey")) {
                 throw new NoSuchFileException(location.describe(path));
             }
-            throw new Refusal(location.describe(path), e);
-        } catch (SdkException | UncheckedIOException e) {
-            String message = String.valueOf(e.getMessage());
-            String problem = message.startsWith("Unable to load credentials from any")
-                    ? "found no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role"
-                    : Refusal.printable(message);
-            throw new IOException(location.describe(path) + ": " + problem, e);
+            throw new Refusal(location.describe(path), e, clients.secrets());
+        } catch (RuntimeException e) {
+            String place = location.describe(path) + ": ";
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (cause instanceof RefusedException) {
+                    throw new RefusedException(place + textOf(cause));
+                }
+                if (cause instanceof CertificateException) {
+                    throw new RefusedException(place + "the server's certificate is not trusted: " + textOf(cause)
+                            + "; for a private CA, set " + Connections.CA_VARIABLE + " to its PEM file");
+                }
+            }
+            throw new IOException(place + textOf(e));
         }
+    }
+
+    private String textOf(Throwable failure) {
+        String message = failure.getMessage();
+        return Refusal.printable(clients.secrets().redact(message == null ? failure.toString() : message));
     }
 
     /**

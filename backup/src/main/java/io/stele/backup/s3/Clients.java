@@ -1,12 +1,15 @@
 package io.stele.backup.s3;
 
+import io.stele.transport.Secrets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -22,7 +25,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * no thread or connection while unused, and need no closing.
  */
 final class Clients {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration COPY_READ_TIMEOUT = Duration.ofMinutes(15);
 
@@ -31,10 +33,14 @@ final class Clients {
 
     private final S3Location location;
     private final int attemptCount;
+    private final Connections connections;
+    private final Credentials credentials;
     private S3Client ordinary;
     private S3Client patient;
 
-    Clients(S3Location location, int attemptCount) {
+    Clients(S3Location location, int attemptCount, Map<String, String> environment) {
+        connections = new Connections(environment);
+        credentials = new Credentials(environment, () -> connections.client(READ_TIMEOUT));
         this.location = location;
         this.attemptCount = attemptCount;
     }
@@ -44,6 +50,17 @@ final class Clients {
             ordinary = build(READ_TIMEOUT);
         }
         return ordinary;
+    }
+
+    /** The deadline of one attempt to send a body. */
+    static Consumer<AwsRequestOverrideConfiguration.Builder> timeoutFor(int bodyLength) {
+        return request -> request.apiCallAttemptTimeout(
+                READ_TIMEOUT.plus(SEND_TIMEOUT).plus(Connections.slowestTransfer(bodyLength)));
+    }
+
+    /** What must not appear in a message. */
+    Secrets secrets() {
+        return credentials.secrets();
     }
 
     /** For the calls during which the server assembles or copies a long object. */
@@ -66,9 +83,8 @@ final class Clients {
         timer.allowCoreThreadTimeOut(true);
         timer.setRemoveOnCancelPolicy(true);
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(CONNECT_TIMEOUT)
-                        .socketTimeout(readTimeout))
+                .httpClient(connections.client(readTimeout))
+                .credentialsProvider(credentials)
                 // Uploads carry Content-MD5, which every vendor checks. Many refuse trailing checksums.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -91,6 +107,7 @@ final class Clients {
     private RetryStrategy retries() {
         return AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .maxAttempts(attemptCount)
+                .circuitBreakerEnabled(false) // callers back off, and its message would hide the server's
                 .retryOnException(failure ->
                         failure instanceof S3Exception s3 && Refusal.codeOf(s3).equals("ConditionalRequestConflict"))
                 .build();

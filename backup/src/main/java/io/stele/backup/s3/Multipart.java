@@ -8,7 +8,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 /** One multipart upload. Its parts are billed until it is completed or aborted. */
 final class Multipart {
     /** S3's limit. */
-    private static final int PARTS_MAX = 10_000;
+    static final int PARTS_MAX = 10_000;
 
     private final Bucket bucket;
     private final String path;
@@ -29,10 +29,6 @@ final class Multipart {
                 .uploadId();
     }
 
-    int partCount() {
-        return parts.size();
-    }
-
     void upload(byte[] bytes, int length) throws IOException {
         int number = nextNumber();
         String eTag = bucket.call(
@@ -42,6 +38,7 @@ final class Multipart {
                                         .key(bucket.key(path))
                                         .uploadId(uploadId)
                                         .partNumber(number)
+                                        .overrideConfiguration(Clients.timeoutFor(length))
                                         .contentMD5(Bucket.contentMd5(bytes, length)),
                                 Bucket.body(bytes, length)))
                 .eTag();

@@ -124,7 +124,7 @@ final class ReadAhead implements BackupStore {
 
     @Override
     public void checkPresent() throws IOException {
-        throw readOnly();
+        store.checkPresent();
     }
 
     @Override

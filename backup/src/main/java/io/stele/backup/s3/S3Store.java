@@ -1,11 +1,13 @@
 package io.stele.backup.s3;
 
 import io.stele.backup.BackupStore;
+import io.stele.backup.RefusedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
@@ -19,10 +21,8 @@ import software.amazon.awssdk.services.s3.model.S3Error;
  * never creates the bucket. Members that share it rely on listings that show every finished write.
  */
 public final class S3Store implements BackupStore {
-    /** A member tries again at its next interval in any case, while a command has only this one chance. */
-    private static final int MEMBER_ATTEMPTS = 3;
-
-    private static final int COMMAND_ATTEMPTS = 8;
+    /** Of the library, in quick succession. Longer waits are the caller's. */
+    private static final int ATTEMPTS = 3;
 
     /** S3's limit. */
     private static final int DELETIONS_PER_REQUEST = 1000;
@@ -32,24 +32,21 @@ public final class S3Store implements BackupStore {
     private final IncompleteUploads uploads;
     private final boolean listsUploads;
 
-    S3Store(S3Location location, int attemptCount, Upload.Sizes sizes, boolean listsUploads) {
+    S3Store(S3Location location, Map<String, String> environment, Upload.Sizes sizes, boolean listsUploads) {
         this.sizes = sizes;
         this.listsUploads = listsUploads;
-        bucket = new Bucket(location, attemptCount);
+        bucket = new Bucket(location, ATTEMPTS, environment);
         uploads = new IncompleteUploads(bucket);
     }
 
-    public static BackupStore forMember(S3Location location) {
-        return new S3Store(location, MEMBER_ATTEMPTS, Upload.Sizes.DEFAULT, true);
+    /** For members, and for pruning. */
+    public static BackupStore forWriting(S3Location location) {
+        return new S3Store(location, System.getenv(), Upload.Sizes.DEFAULT, true);
     }
 
     /** For the commands that read a backup. They need only the permissions to list and to get objects. */
     public static BackupStore forReading(S3Location location) {
-        return new ReadAhead(new S3Store(location, COMMAND_ATTEMPTS, Upload.Sizes.DEFAULT, false));
-    }
-
-    public static BackupStore forPruning(S3Location location) {
-        return new S3Store(location, COMMAND_ATTEMPTS, Upload.Sizes.DEFAULT, true);
+        return new ReadAhead(new S3Store(location, System.getenv(), Upload.Sizes.DEFAULT, false));
     }
 
     /** A bucket cannot be unmounted, and each request fails if it is missing. */
@@ -152,8 +149,9 @@ public final class S3Store implements BackupStore {
                         .delete(all -> all.objects(objects).quiet(true))));
         for (S3Error error : response.errors()) {
             if (!"NoSuchKey".equals(error.code())) {
-                throw new IOException("cannot delete s3://" + bucket.name() + "/"
-                        + Refusal.printable(error.key() + ": " + error.code() + ": " + error.message()));
+                String problem = "cannot delete s3://" + bucket.name() + "/"
+                        + Refusal.printable(error.key() + ": " + error.code() + ": " + error.message());
+                throw "AccessDenied".equals(error.code()) ? new RefusedException(problem) : new IOException(problem);
             }
         }
     }

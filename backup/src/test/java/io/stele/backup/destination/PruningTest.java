@@ -65,7 +65,7 @@ final class PruningTest {
     }
 
     private Series series(long clusterId, long startIndex) {
-        return Series.of(store(), clusterId, 0, startIndex, (short) 0);
+        return Series.of(store(), clusterId, 0, startIndex, (short) 0, false);
     }
 
     private void snapshot(Series series, long index) throws IOException {

@@ -64,7 +64,7 @@ final class OverlappingGroupsTest {
                 long group = random.nextLong(afterIndex + 1) / 5 * 5;
                 segments.add(segment(series, group, afterIndex, afterIndex + random.nextInt(1, 12)));
             }
-            SeriesContent content = new SeriesContent(series, new Reading(series.store(), warning -> {}));
+            SeriesContent content = new SeriesContent(series, new Reading(series.store(), false, warning -> {}));
             SegmentIndex unlisted = new SegmentIndex(series, series.list().groups());
             for (long index = 0; index < 2 * INDEXES; index++) {
                 Set<BackupFile> expected = around(segments, index);
@@ -95,7 +95,7 @@ final class OverlappingGroupsTest {
     }
 
     private Series series(int nonce) {
-        return Series.of(DirectoryStore.forReading(root), 1, 0, 0, (short) nonce);
+        return Series.of(DirectoryStore.forReading(root), 1, 0, 0, (short) nonce, false);
     }
 
     private BackupFile segment(Series series, long group, long afterIndex, long index) throws IOException {

@@ -53,6 +53,7 @@ public final class FakeS3 implements AutoCloseable {
     public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
 
     final NavigableMap<String, Incomplete> uploads = new ConcurrentSkipListMap<>();
+    volatile String proxyLogin;
     volatile int pageLength = 1000;
     final AtomicInteger versionCount = new AtomicInteger();
 
@@ -158,6 +159,7 @@ public final class FakeS3 implements AutoCloseable {
         void serve() throws IOException, InterruptedException {
             String operation = operation();
             requests.add(operation);
+            proxyLogin = header("Proxy-Authorization");
             Fault fault = faults.containsKey(operation) ? faults.get(operation).poll() : null;
             if (fault == Fault.HANG) {
                 released.await();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +62,34 @@ class S3StoreTest {
         assertEquals(length > 5 * PART ? 3 : 0, s3.count("CopyPart"));
     }
 
+    /** R2 refuses an upload whose parts, except for the last, differ in length. */
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "7500000, 1500"})
+    void shouldSendPartsOfOneLength(long expectedLength, int partLength) throws IOException {
+        BackupStore.Output output =
+                new S3Store(location, Map.of(), new Upload.Sizes(PART, 1L << 30), true).create(PARTIAL);
+        output.expect(expectedLength);
+        output.write(ByteBuffer.wrap(bytes(expectedLength == 0 ? 1003 * PART : 10 * PART)));
+        while (!output.isReady()) {
+            Thread.onSpinWait();
+        }
+        assertEquals(
+                Set.of(partLength),
+                s3.uploads.firstEntry().getValue().parts().values().stream()
+                        .map(part -> part.length)
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void shouldNotWaitForAPartAndRepeatOneThatFails() throws IOException {
+        s3.inject("UploadPart", Fault.HANG, Fault.SLOW_DOWN, Fault.SLOW_DOWN, Fault.SLOW_DOWN, Fault.SLOW_DOWN);
+        BackupStore.Output output = begin(bytes(PART + 1));
+        assertFalse(output.isReady());
+        s3.release();
+        output.publish(FILE);
+        assertOnlyFile(bytes(PART + 1));
+    }
+
     @Test
     void shouldListAllPages() throws IOException {
         s3.pageLength = 3;
@@ -84,7 +113,7 @@ class S3StoreTest {
         assertEquals(
                 "s3://bucket/a b+c/s/file.snap: AccessDenied (HTTP 403): a message",
                 assertThrows(Refusal.class, () -> store.read(FILE, 0)).getMessage());
-        BackupStore other = S3Store.forMember(S3Location.parse("s3://other", s3.endpoint()));
+        BackupStore other = S3Store.forWriting(S3Location.parse("s3://other", s3.endpoint()));
         assertTrue(
                 assertThrows(Refusal.class, () -> other.list("s")).getMessage().contains("NoSuchBucket"));
     }
@@ -124,7 +153,7 @@ class S3StoreTest {
     @CsvSource({"UploadPart, 2500", "Complete, 2500", "Copy, 2500", "CopyPart, 6000"})
     void shouldLeaveNothingOfAFailedUpload(String operation, int length) throws IOException {
         BackupStore.Output output = begin(bytes(length));
-        s3.inject(operation, Fault.DENIED);
+        s3.inject(operation, Fault.DENIED, Fault.DENIED, Fault.DENIED, Fault.DENIED);
         assertThrows(IOException.class, () -> output.publish(FILE));
         output.discard();
         assertEquals(Map.of(), s3.objects);
@@ -240,7 +269,7 @@ class S3StoreTest {
     }
 
     private BackupStore open() {
-        return new S3Store(location, 3, new Upload.Sizes(PART, 5 * PART), true);
+        return new S3Store(location, Map.of(), new Upload.Sizes(PART, 5 * PART), true);
     }
 
     private BackupStore.Output begin(byte[] bytes) throws IOException {

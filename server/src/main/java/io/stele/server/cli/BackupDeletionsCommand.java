@@ -54,7 +54,7 @@ final class BackupDeletionsCommand implements Callable<Integer> {
             throw new ConfigException("--from-time must not be after --to-time");
         }
         try (LongTask task = new LongTask(spec.commandLine())) {
-            History history = backup.one(backup.read(task::warn));
+            History history = backup.one(backup.read(task));
             history.gaps().forEach(gap -> task.warn("gap: " + gap.describe()));
             new Deletions(prefix.getBytes(UTF_8), fromMs, toMs, deletion -> print(deletion, task))
                     .search(history, task, replay -> LongTask.replayIn(workDirectory, replay));

@@ -39,7 +39,7 @@ final class BackupExtractCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (LongTask task = new LongTask(spec.commandLine())) {
-            StoredSnapshot snapshot = StoredSnapshot.newest(backup.one(backup.read(task::warn)), revisionMax);
+            StoredSnapshot snapshot = StoredSnapshot.newest(backup.one(backup.read(task)), revisionMax);
             snapshot.saveTo(file, task);
             task.print("saved the snapshot at revision " + snapshot.file().revision() + " to " + file);
         } catch (IOException e) {

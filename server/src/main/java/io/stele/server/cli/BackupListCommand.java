@@ -44,7 +44,7 @@ final class BackupListCommand implements Callable<Integer> {
             throw new ConfigException("--write-out must be simple or json, got '" + format + "'");
         }
         try (LongTask task = new LongTask(spec.commandLine())) {
-            List<History> histories = backup.all(backup.read(task::warn));
+            List<History> histories = backup.all(backup.read(task));
             if (format.equals("json")) {
                 task.print(json(histories));
             } else {

@@ -52,7 +52,7 @@ final class BackupPruneCommand implements Callable<Integer> {
         }
         long beforeMs = System.currentTimeMillis() - ageMs(olderThan == null ? AGE_DEFAULT : olderThan);
         try (LongTask task = new LongTask(spec.commandLine())) {
-            Catalog catalog = backup.readForPruning(task::warn);
+            Catalog catalog = backup.readForPruning(task);
             Pruning pruning = new Pruning(catalog, backup.all(catalog), beforeMs, isForced);
             int count = 0;
             for (Pruning.Step step : pruning.steps()) {

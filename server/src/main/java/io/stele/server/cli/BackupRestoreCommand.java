@@ -121,7 +121,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         StateName state = state();
         member.check();
         try (LongTask task = new LongTask(spec.commandLine())) {
-            Catalog catalog = backup.read(task::warn);
+            Catalog catalog = backup.read(task);
             History history = state == null ? backup.one(catalog) : catalog.holding(state);
             long nextRevision = (catalog.revisionMax() / REVISION_STEP + 2) * REVISION_STEP;
             LongUnaryOperator bump = revision -> bumpRevision == null ? nextRevision - revision : bumpRevision;

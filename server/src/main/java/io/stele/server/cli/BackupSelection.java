@@ -1,8 +1,8 @@
 package io.stele.server.cli;
 
 import io.stele.backup.BackupException;
+import io.stele.backup.BackupStore;
 import io.stele.backup.IoFailures;
-import io.stele.backup.destination.BackupStorage;
 import io.stele.backup.destination.BackupStores;
 import io.stele.backup.restore.Catalog;
 import io.stele.backup.restore.History;
@@ -10,7 +10,7 @@ import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The flags that all backup commands share. */
@@ -22,11 +22,8 @@ final class BackupSelection {
             description = "The backup directory, or s3://BUCKET/PREFIX.")
     private String destination;
 
-    @Option(
-            names = "--backup-s3-endpoint",
-            paramLabel = "URL",
-            description = "The S3-compatible service that has the bucket (default: AWS).")
-    private String s3Endpoint;
+    @Mixin
+    private BackupAccess access;
 
     @Option(
             names = "--backup-key-file",
@@ -46,31 +43,30 @@ final class BackupSelection {
                     + " its beginning.")
     private String history;
 
-    Catalog read(Consumer<String> warnings) {
-        try {
-            return Catalog.read(stores().forReading(ignoresEncrypted, warnings), warnings);
-        } catch (IOException e) {
-            throw unreadable(e);
-        }
+    @Option(
+            names = "--ignore-unreadable",
+            description = "Go on without the series that this user may not read. They may hold newer writes.")
+    private boolean ignoresUnreadable;
+
+    Catalog read(LongTask task) {
+        return read(false, task);
     }
 
     /** With a store in which files can be deleted. */
-    Catalog readForPruning(Consumer<String> warnings) {
-        try {
-            return Catalog.read(stores().forPruning(ignoresEncrypted, warnings), warnings);
-        } catch (IOException e) {
-            throw unreadable(e);
-        }
+    Catalog readForPruning(LongTask task) {
+        return read(true, task);
     }
 
-    private BackupStores stores() {
-        // The environment may hold a member's endpoint, while this command reads a local copy.
-        String endpoint = BackupStorage.isUrl(destination) ? s3Endpoint : null;
+    private Catalog read(boolean prunes, LongTask task) {
+        BackupStores stores = access.stores(destination, ignoresEncrypted ? null : keyFile);
+        BackupStore all = access.open(stores, prunes, task);
         try {
-            return BackupStores.parse(
-                    destination.isEmpty() ? "." : destination, endpoint, ignoresEncrypted ? null : keyFile, false);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException(e.getMessage());
+            BackupStore selected = prunes
+                    ? stores.forPruning(all, ignoresEncrypted, task::warn)
+                    : stores.forReading(all, ignoresEncrypted, task::warn);
+            return Catalog.read(selected, ignoresUnreadable, task::warn);
+        } catch (IOException e) {
+            throw unreadable(e);
         }
     }
 

@@ -38,7 +38,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
         int exitCode = 0;
         try (LongTask task = new LongTask(spec.commandLine())) {
             Verification verification = new Verification(task, replay -> LongTask.replayIn(workDirectory, replay));
-            for (History history : backup.all(backup.read(task::warn))) {
+            for (History history : backup.all(backup.read(task))) {
                 List<String> problems = verification.problemsOf(history);
                 problems.forEach(task::warn);
                 history.shortfall().ifPresent(task::warn);

@@ -5,6 +5,7 @@ import io.stele.backup.restore.Replay;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ final class LongTask implements Progress, AutoCloseable {
 
     private final PrintWriter out;
     private final PrintWriter err;
+    private final Secrets secrets = Secrets.ofProcess();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Thread onSignal = new Thread(this::cancel, "stele-cancel");
     private long nextReportNs = System.nanoTime() + REPORT_INTERVAL_NS;
@@ -43,15 +45,19 @@ final class LongTask implements Progress, AutoCloseable {
     }
 
     void warn(String line) {
-        err.println("stele: " + line);
+        err.println("stele: " + secrets.redact(line));
         err.flush();
+    }
+
+    void throwIfCancelled() {
+        if (isCancelled) {
+            throw new CancellationException("interrupted");
+        }
     }
 
     @Override
     public void report(String step, long done, long total) {
-        if (isCancelled) {
-            throw new CancellationException("interrupted");
-        }
+        throwIfCancelled();
         long nowNs = System.nanoTime();
         if (nowNs - nextReportNs >= 0) {
             nextReportNs = nowNs + REPORT_INTERVAL_NS;

@@ -27,6 +27,11 @@ final class BackupOptions {
                     + " to the file need no restart (default: no encryption).")
     private String keyFile;
 
+    @Option(
+            names = "--backup-allow-unencrypted",
+            description = "Back up without --backup-key-file even though the destination holds an encrypted backup.")
+    private boolean allowsUnencrypted;
+
     @Option(names = "--backup-compress", description = "Compress the backup.")
     private boolean isCompressed;
 
@@ -72,7 +77,7 @@ final class BackupOptions {
     BackupConfig toConfig(Path dataDirectory) {
         BackupStores stores;
         try {
-            stores = BackupStores.parse(destination, s3Endpoint, keyFile, isCompressed);
+            stores = BackupStores.parse(destination, s3Endpoint, keyFile, isCompressed, allowsUnencrypted);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(e.getMessage());
         }

@@ -32,8 +32,11 @@ import org.agrona.concurrent.NanoClock;
  * calls for applied entries and pinned state. Applied entries are committed, so nothing else can reach a backup.
  */
 public final class BackupFeed implements BackupHooks, BackupSource {
-    /** A pinned state that the agent does not read for this long is released. */
-    private static final long UNREAD_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+    /** The state that is pinned at the start is released if no snapshot of it begins for this long. */
+    private static final long UNUSED_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /** A snapshot's state is released if the agent does not read it for this long: longer than one upload may take. */
+    private static final long UNREAD_NS_MAX = TimeUnit.MINUTES.toNanos(15);
 
     /** An agent that completes no step for this long counts as failing. */
     private static final long STUCK_NS = TimeUnit.SECONDS.toNanos(10);
@@ -269,6 +272,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         return new NodeView(
                 tips.stream().map(this::relation).toList(),
                 raft.isLeader(),
+                machine.members().members().size() > 1,
                 isCurrent,
                 isCurrent && applied.index() >= raft.commitIndex(),
                 applied,
@@ -325,7 +329,7 @@ public final class BackupFeed implements BackupHooks, BackupSource {
         }
         isPinnedInUse = true;
         pinnedReadNs = clock.nanoTime();
-        return new Pinned(pinned.header(), pinnedPoint);
+        return new Pinned(pinned.header(), pinnedPoint, state.fileLength());
     }
 
     @Override
@@ -354,7 +358,10 @@ public final class BackupFeed implements BackupHooks, BackupSource {
             pinnedReadNs = nowNs;
         }
         boolean isUnneeded = !isPinnedInUse && progress.isTipRestorable;
-        if (isUnneeded || nowNs - pinnedReadNs >= UNREAD_NS_MAX || !state.serves() || state.arePinnedPagesNeeded()) {
+        if (isUnneeded
+                || nowNs - pinnedReadNs >= (isPinnedInUse ? UNREAD_NS_MAX : UNUSED_NS_MAX)
+                || !state.serves()
+                || state.arePinnedPagesNeeded()) {
             unpin();
         }
     }

@@ -1,0 +1,149 @@
+package io.stele.backup.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.stele.backup.BackupStore;
+import io.stele.backup.RefusedException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Proxies, private CAs and credentials, all on loopback. */
+@Tag("slow")
+class S3SetUpTest {
+    @AutoClose
+    private FakeS3 s3;
+
+    @BeforeEach
+    void start() throws IOException {
+        s3 = new FakeS3();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://s3.example, , HTTPS_PROXY",
+        "http://s3.example, , http_proxy",
+        "https://a.s3.example, 'other, .example',",
+        "https://a.s3.example, s3.example,",
+        "https://as3.example, s3.example, HTTPS_PROXY",
+        "https://s3.example, *,",
+        "https://s3.example:9000, s3.example:9000,",
+        "https://s3.example, s3.example:9000, HTTPS_PROXY",
+        "http://10.1.2.3:9000, 10.0.0.0/8,",
+        "http://11.1.2.3:9000, 10.0.0.0/8, http_proxy",
+        "http://[::1]:9000, ::1,"
+    })
+    void shouldChooseTheProxy(URI target, String exceptions, String variable) {
+        Map<String, String> environment =
+                Map.of("HTTPS_PROXY", "a", "http_proxy", "b", "NO_PROXY", exceptions == null ? "" : exceptions);
+        assertEquals(variable, HttpProxy.variableFor(target, environment));
+    }
+
+    @Test
+    void shouldLogInToAProxy() throws IOException {
+        try (FakeS3 proxy = new FakeS3()) {
+            String url = proxy.endpoint().replace("//", "//user:p%40ss+@");
+            assertEquals(
+                    List.of(), open(s3.endpoint(), Map.of("HTTP_PROXY", url)).list(""));
+            assertEquals("Basic " + Base64.getEncoder().encodeToString("user:p@ss+".getBytes(UTF_8)), proxy.proxyLogin);
+            assertEquals(0, s3.count("List"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"socks5://u:hidden@127.0.0.1:1", "http://u:hidden@", "http://u:hidden@127.0.0.1:99999"})
+    void shouldRefuseABadProxyWithoutQuotingIt(String url) {
+        String message = refusal(s3.endpoint(), Map.of("HTTP_PROXY", url));
+        assertTrue(message.contains("HTTP_PROXY must have the form") && !message.contains("hidden"), message);
+    }
+
+    @Test
+    void shouldNotQuoteAMalformedSessionToken() {
+        System.setProperty("aws.sessionToken", "first-half\nsecond-half");
+        try {
+            String message = refusal(s3.endpoint(), Map.of());
+            assertTrue(message.contains("session token") && !message.contains("half"), message);
+        } finally {
+            System.clearProperty("aws.sessionToken");
+        }
+    }
+
+    @Test
+    void shouldTrustTheCaBundleOnly(@TempDir Path root) throws Exception {
+        char[] password = "password".toCharArray();
+        Path file = root.resolve("store.p12");
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+        command.addAll(List.of("-genkeypair -alias s -keyalg EC -dname CN=s -ext san=ip:127.0.0.1 -storepass password"
+                .split(" ", -1)));
+        command.addAll(List.of("-keystore", file.toString()));
+        assertEquals(0, new ProcessBuilder(command).start().waitFor());
+        KeyStore keys = KeyStore.getInstance(file.toFile(), password);
+        KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
+        managers.init(keys, password);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(managers.getKeyManagers(), null, null);
+        HttpsServer server =
+                HttpsServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(context));
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write("<ListBucketResult/>".getBytes(UTF_8));
+            }
+        });
+        server.start();
+        try {
+            String endpoint = "https://127.0.0.1:" + server.getAddress().getPort();
+            Path bundle = root.resolve("ca.pem");
+            Map<String, String> environment = Map.of("AWS_CA_BUNDLE", bundle.toString());
+            assertTrue(refusal(endpoint, Map.of()).contains("for a private CA, set AWS_CA_BUNDLE"));
+            assertTrue(refusal(endpoint, environment).contains("does not exist"));
+            Files.writeString(bundle, "text");
+            assertTrue(refusal(endpoint, environment).contains("is not a file of PEM certificates"));
+            Files.writeString(
+                    bundle,
+                    "-----BEGIN CERTIFICATE-----\n"
+                            + Base64.getMimeEncoder()
+                                    .encodeToString(keys.getCertificate("s").getEncoded())
+                            + "\n-----END CERTIFICATE-----\n");
+            assertEquals(List.of(), open(endpoint, environment).list(""));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static String refusal(String endpoint, Map<String, String> environment) {
+        return assertThrows(
+                        RefusedException.class,
+                        () -> open(endpoint, environment).list(""))
+                .getMessage();
+    }
+
+    private static BackupStore open(String endpoint, Map<String, String> environment) {
+        return new S3Store(S3Location.parse("s3://bucket", endpoint), environment, Upload.Sizes.DEFAULT, false);
+    }
+}

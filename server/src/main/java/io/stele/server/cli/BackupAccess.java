@@ -1,0 +1,75 @@
+package io.stele.server.cli;
+
+import io.stele.backup.BackupStore;
+import io.stele.backup.CheckedStore;
+import io.stele.backup.IoFailures;
+import io.stele.backup.Patience;
+import io.stele.backup.destination.BackupStorage;
+import io.stele.backup.destination.BackupStores;
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.GoDuration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Option;
+
+/** How a backup command reaches its destination, and for how long it waits for one that fails. */
+final class BackupAccess {
+    private final UnaryOperator<BackupStore> link;
+    private final NanoClock clock;
+    private final LongConsumer sleepNs;
+
+    @Option(
+            names = "--backup-s3-endpoint",
+            paramLabel = "URL",
+            description = "The S3-compatible service that has the bucket (default: AWS). For a private CA, set"
+                    + " AWS_CA_BUNDLE.")
+    private String s3Endpoint;
+
+    @Option(
+            names = "--retry-timeout",
+            defaultValue = "5m",
+            paramLabel = "DURATION",
+            description = "Give up when the destination has failed for this long (default: ${DEFAULT-VALUE}).")
+    private String retryTimeout;
+
+    BackupAccess() {
+        this(UnaryOperator.identity(), SystemNanoClock.INSTANCE, LockSupport::parkNanos);
+    }
+
+    /** {@code link}: what lies between the command and the destination. */
+    BackupAccess(UnaryOperator<BackupStore> link, NanoClock clock, LongConsumer sleepNs) {
+        this.link = link;
+        this.clock = clock;
+        this.sleepNs = sleepNs;
+    }
+
+    /** {@code keyFile} may be null. */
+    BackupStores stores(String destination, String keyFile) {
+        // The environment may hold a member's endpoint, while this command reads a local copy.
+        String endpoint = BackupStorage.isUrl(destination) ? s3Endpoint : null;
+        try {
+            return BackupStores.parse(destination.isEmpty() ? "." : destination, endpoint, keyFile, false, false);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage());
+        }
+    }
+
+    BackupStore open(BackupStores stores, boolean allowsDeleting, LongTask task) {
+        long timeoutNs = GoDuration.parseNs(retryTimeout);
+        if (timeoutNs < 0) {
+            throw new ConfigException("--retry-timeout must be a time such as 30s or 1h, got '" + retryTimeout + "'");
+        }
+        Patience patience = new Patience(TimeUnit.NANOSECONDS.toMillis(timeoutNs), clock, (failure, pauseMs) -> {
+            if (!IoFailures.isRefusal(failure)) {
+                task.warn(IoFailures.describe(failure) + "; retrying (--retry-timeout " + retryTimeout + ")");
+            }
+            sleepNs.accept(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+            task.throwIfCancelled();
+        });
+        return CheckedStore.forCommand(link.apply(stores.destination(allowsDeleting)), patience);
+    }
+}
