@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pastes every command block of docs/backup.md into a shell. Only paths, addresses, times and revisions differ. */
+/**
+ * Pastes every command block of the two backup pages into a shell. Only paths, addresses, times and revisions differ.
+ */
 @Tag("slow")
 final class BackupManualTest {
     private static final Bytes PREFIX = Bytes.of("/app/");
@@ -69,6 +71,48 @@ final class BackupManualTest {
                 .replace("urls https://10.0.0.1", "urls https://10.0.0.2"));
         assertEquals(clusterOf(first), clusterOf(second));
         assertEquals(List.of(), unusedBlocks);
+    }
+
+    @Test
+    void shouldEncryptRotateAndExtractAsPrinted() throws Exception {
+        unusedBlocks = blocks(Files.readString(Path.of("../docs/backup-storage.md")));
+        install("stele", Program.stele());
+        siteValues.put("/mnt/backup/stele", root.resolve("backup").toString());
+        siteValues.put("/etc/stele/backup.key", root.resolve("key").toString());
+        take("s3://BUCKET"); // BackupStorageTest has a bucket
+        siteValues.put("1840276533", firstGroup("(\\d+) primary", paste(take("key create"))));
+
+        List<String> flags =
+                new ArrayList<>(List.of(take("--backup-compress").strip().split(" ")));
+        flags.set(0, "--data-dir=" + root.resolve("live"));
+        flags.addAll(
+                List.of("--listen-client-urls=http://127.0.0.1:0", "--backup-retention=1s", "--backup-interval=100ms"));
+        try (ServerProcess live = ServerProcess.start(Program.stele(), flags, root.resolve("live.log"));
+                SteleClient client = SteleClient.connect(live.endpoint())) {
+            client.blocking().put("a", "1");
+            while (!Files.readString(root.resolve("live.log")).contains("wrote a snapshot")) {
+                Thread.sleep(50);
+            }
+            siteValues.put("2967014418", firstGroup("(?m)^(\\d+)$", paste(take("key add"))));
+            paste(take("key promote"));
+            String status = take("key status");
+            while (!paste(status).contains("can be removed")) {
+                Thread.sleep(200);
+            }
+            paste(take("key remove"));
+            assertTrue(paste(take("backup extract")).contains("saved the snapshot at revision 2"));
+            assertTrue(paste(take("backup prune")).contains("keep "));
+        }
+        assertEquals(List.of(), unusedBlocks);
+    }
+
+    private static String firstGroup(String pattern, String output) {
+        return Pattern.compile(pattern)
+                .matcher(output)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
     }
 
     private void rescueAPrefix(BlockingClient kv) throws Exception {
