@@ -72,17 +72,16 @@ final class ClusterLoad implements AutoCloseable {
         runner.connect(keys);
     }
 
-    /** For load during which a member is down, and so has no CPU time to read. */
-    PhaseResult runWithoutCpuTime(Phase phase) throws InterruptedException {
-        PhaseResult result = runner.run(phase, PhaseListener.NONE);
-        board.addFailures(side(), result.errors());
-        return result;
+    /** For load during which a member is down: it has no CPU time to read, and the caller judges the failures. */
+    PhaseResult runUnchecked(Phase phase) throws InterruptedException {
+        return runner.run(phase, PhaseListener.NONE);
     }
 
     Measured run(Phase phase) throws InterruptedException {
         long beforeNs = cluster.cpuNs();
-        PhaseResult result = runWithoutCpuTime(phase);
+        PhaseResult result = runUnchecked(phase);
         long cpuNs = cluster.cpuNs() - beforeNs;
+        board.addFailures(side(), result.errors());
         if (phase.scenario() == Scenario.RANGE && result.emptyCount() > 0) {
             throw new BenchException(side().name() + " did not find " + result.emptyCount() + " keys that were put");
         }

@@ -6,6 +6,7 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Phase;
+import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Scenario;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.process.Program;
@@ -131,7 +132,9 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
                 return System.nanoTime() - beginNs;
             });
             while (!joining.isDone()) {
-                load.runWithoutCpuTime(paced(200, Duration.ofSeconds(1)));
+                board.addFailures(
+                        cluster.side(),
+                        load.runUnchecked(paced(200, Duration.ofSeconds(1))).errors());
             }
             board.add(cluster.side(), "a replaced member serves after", Unit.TIME, (double) resultOf(joining));
         }
@@ -140,6 +143,7 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
     /** The load avoids the member whose turn it is, as a client that fails over does, and returns to it afterwards. */
     private void rollingRestart(BenchCluster cluster) throws InterruptedException {
         Histogram latency = Pacing.latencies();
+        long failedCount = 0;
         for (int i = 0; i < MEMBERS; i++) {
             int member = i;
             try (ClusterLoad load = new ClusterLoad(cluster, endpointsWithout(cluster, member), false, board)) {
@@ -151,13 +155,17 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
                     return 0L;
                 });
                 do {
-                    latency.add(load.runWithoutCpuTime(paced(500, interval)).all());
+                    PhaseResult puts = load.runUnchecked(paced(500, interval));
+                    latency.add(puts.all());
+                    failedCount += puts.errorCount();
                 } while (!restart.isDone());
                 resultOf(restart);
             }
         }
         board.add(cluster.side(), "rolling restart, put p99", Unit.TIME, (double) latency.getValueAtPercentile(99));
         board.add(cluster.side(), "rolling restart, slowest put", Unit.TIME, (double) latency.getMaxValue());
+        // A put that is in flight when the leader changes may fail on either server, so this does not fail the run.
+        board.add(cluster.side(), "rolling restart, failed puts", Unit.NUMBER, (double) failedCount);
     }
 
     private static List<String> endpointsWithout(BenchCluster cluster, int member) {
