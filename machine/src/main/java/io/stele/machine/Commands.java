@@ -147,7 +147,7 @@ final class Commands {
             request.fail(denial, request.correlationId(), reply);
         } else if (!SessionTable.concerns(type, sequence)) {
             execute(type, principal, logIndex, term, length, reply);
-        } else if (mayUseSession(principal, SessionTable.sessionId(sequence))) {
+        } else if (mayUseSession(principal, sequence.sessionId())) {
             executeOnce(type, principal, logIndex, term, length, reply);
         } else {
             request.fail(ApiError.SESSION_NOT_FOUND, request.correlationId(), reply);
@@ -256,8 +256,7 @@ final class Commands {
     }
 
     private void raiseFeatureLevel() {
-        FeatureLevelRequestDecoder raise = new FeatureLevelRequestDecoder()
-                .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        FeatureLevelRequestDecoder raise = sequence.decode(new FeatureLevelRequestDecoder());
         metadata.featureLevel(Math.max(metadata.featureLevel(), raise.level()));
         if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
             space.useExtents();
@@ -282,7 +281,7 @@ final class Commands {
     }
 
     private void executeCompact(ReplyEncoder reply) {
-        compact.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(compact);
         ApiError error = compactor.compact(compact.revision());
         if (error != null) {
             request.fail(error, compact.correlationId(), reply);
@@ -297,7 +296,7 @@ final class Commands {
     }
 
     private void executeOpenSession(Principal principal, long logIndex, ReplyEncoder reply) {
-        openSession.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(openSession);
         long sessionId = sessions.open(openSession.nonce(), logIndex, limits.sessionsMax());
         if (authTable.isEnabled() && principal.isUser()) {
             sessions.owner(sessionId, principal.user());
@@ -308,7 +307,7 @@ final class Commands {
     }
 
     private void executeCloseSession(Principal principal, ReplyEncoder reply) {
-        closeSession.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(closeSession);
         long sessionId = closeSession.closedSessionId();
         if (!mayUseSession(principal, sessionId) || !sessions.close(sessionId)) {
             request.fail(ApiError.SESSION_NOT_FOUND, closeSession.correlationId(), reply);

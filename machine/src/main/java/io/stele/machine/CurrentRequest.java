@@ -7,7 +7,7 @@ import io.stele.machine.kv.Txn;
 import io.stele.machine.kv.YieldHook;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.ReplySplitter;
 
 /** The request that is being applied or read, and the steps that both have in common. */
 final class CurrentRequest {
@@ -24,7 +24,7 @@ final class CurrentRequest {
 
     /** The first field of every request. */
     long correlationId() {
-        return sequence.buffer().getLong(sequence.bodyOffset(), PutRequestDecoder.BYTE_ORDER);
+        return ReplySplitter.correlationId(sequence.buffer(), sequence.messageOffset());
     }
 
     void fail(ApiError error, long correlationId, ReplyEncoder reply) {

@@ -97,10 +97,6 @@ final class SessionTable {
         return type.effect().isDeduplicated() && request.sessionId() != 0;
     }
 
-    static long sessionId(MessageSequence request) {
-        return request.sessionId();
-    }
-
     /** The user that opened the session; empty if authentication was disabled then, or there is no such session. */
     String owner(long id) {
         String owner = owners.get(id);

@@ -6,13 +6,12 @@ import io.stele.machine.kv.YieldHook;
 import io.stele.machine.record.AuthRecord;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.AuthReadRequestDecoder;
 import io.stele.transport.codec.PermissionType;
+import io.stele.transport.view.AuthChangeView;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.agrona.DirectBuffer;
 
 /** Executes changes and reads of users and roles, with etcd's order of checks. The caller is already authorized. */
 public final class AuthOperations {
@@ -25,7 +24,7 @@ public final class AuthOperations {
     private final TokenTable tokens;
     private final KeySpace space;
     private YieldHook yieldHook = YieldHook.NONE;
-    private final AuthChangeRequestDecoder change = new AuthChangeRequestDecoder();
+    private final AuthChangeView change = new AuthChangeView();
     private final AuthReadRequestDecoder read = new AuthReadRequestDecoder();
 
     private byte[] name;
@@ -72,25 +71,12 @@ public final class AuthOperations {
     }
 
     private void decode(MessageSequence request) {
-        DirectBuffer buffer = request.buffer();
-        change.wrap(buffer, request.bodyOffset(), request.blockLength(), request.version());
-        name = text(buffer, change.limit() + AuthChangeRequestDecoder.nameHeaderLength(), change.nameLength());
-        change.skipName();
-        role = text(buffer, change.limit() + AuthChangeRequestDecoder.roleHeaderLength(), change.roleLength());
-        change.skipRole();
-        int hashAt = change.limit() + AuthChangeRequestDecoder.passwordHashHeaderLength();
-        passwordHash = text(buffer, hashAt, change.passwordHashLength());
-        change.skipPasswordHash();
-        key = text(buffer, change.limit() + AuthChangeRequestDecoder.keyHeaderLength(), change.keyLength());
-        change.skipKey();
-        int endAt = change.limit() + AuthChangeRequestDecoder.rangeEndHeaderLength();
-        rangeEnd = text(buffer, endAt, change.rangeEndLength());
-    }
-
-    private static byte[] text(DirectBuffer buffer, int offset, int length) {
-        byte[] text = new byte[length];
-        buffer.getBytes(offset, text);
-        return text;
+        change.wrap(request);
+        name = change.name().copy();
+        role = change.role().copy();
+        passwordHash = change.passwordHash().copy();
+        key = change.key().copy();
+        rangeEnd = change.rangeEnd().copy();
     }
 
     private ApiError done() {
@@ -247,9 +233,9 @@ public final class AuthOperations {
     }
 
     public void read(MessageSequence request, ReplyEncoder reply) {
-        read.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
-        byte[] asked =
-                text(request.buffer(), read.limit() + AuthReadRequestDecoder.nameHeaderLength(), read.nameLength());
+        request.decode(read);
+        byte[] asked = new byte[read.nameLength()];
+        read.getName(asked, 0, asked.length);
         switch (read.question()) {
             case STATUS -> reply.auth(read.correlationId(), space.revision(), table.revision(), table.isEnabled(), 0);
             case USER -> {

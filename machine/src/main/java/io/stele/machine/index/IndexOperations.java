@@ -56,8 +56,7 @@ public final class IndexOperations {
     }
 
     public void create(MessageSequence request, long logIndex, ReplyEncoder reply) {
-        IndexCreateRequestDecoder create = new IndexCreateRequestDecoder()
-                .wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        IndexCreateRequestDecoder create = request.decode(new IndexCreateRequestDecoder());
         byte[] name = new byte[Math.min(create.nameLength(), COPIED_LENGTH_MAX)];
         create.getName(name, 0, name.length);
         byte[] prefix = new byte[Math.min(create.prefixLength(), COPIED_LENGTH_MAX)];
@@ -111,8 +110,7 @@ public final class IndexOperations {
     }
 
     public void drop(MessageSequence request, ReplyEncoder reply) {
-        IndexDropRequestDecoder drop = new IndexDropRequestDecoder()
-                .wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        IndexDropRequestDecoder drop = request.decode(new IndexDropRequestDecoder());
         byte[] name = new byte[Math.min(drop.nameLength(), COPIED_LENGTH_MAX)];
         drop.getName(name, 0, name.length);
         Index index = named(name);
@@ -136,8 +134,7 @@ public final class IndexOperations {
         if (index == null) {
             return;
         }
-        IndexBuildRequestDecoder build = new IndexBuildRequestDecoder()
-                .wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        IndexBuildRequestDecoder build = request.decode(new IndexBuildRequestDecoder());
         long entries = 0;
         long bytes = 0;
         boolean on = keyCursor.seek(new UnsafeBuffer(index.nextKey), 0, index.nextKey.length);
@@ -164,8 +161,7 @@ public final class IndexOperations {
     public void fetchBuild(MessageSequence request) {
         Index index = catalog.building();
         if (index != null) {
-            IndexBuildRequestDecoder build = new IndexBuildRequestDecoder()
-                    .wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+            IndexBuildRequestDecoder build = request.decode(new IndexBuildRequestDecoder());
             int length = index.nextKey.length;
             UnsafeBuffer from = new UnsafeBuffer(Arrays.copyOf(index.nextKey, length + 1)); // and an unbounded end
             space.prefetcher.values(
@@ -176,9 +172,7 @@ public final class IndexOperations {
     /** Removes the next entries of a dropped index. Its markers are left to compaction. */
     public void purge(MessageSequence request) {
         Index index = catalog.dropped();
-        int entryLimit = new IndexPurgeRequestDecoder()
-                .wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version())
-                .entryLimit();
+        int entryLimit = request.decode(new IndexPurgeRequestDecoder()).entryLimit();
         for (int i = 0; index != null && i < entryLimit; i++) {
             if (!tree.removeFirst(index.id)) {
                 catalog.remove(index);

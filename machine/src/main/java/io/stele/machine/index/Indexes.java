@@ -60,9 +60,8 @@ public final class Indexes implements IndexesView {
     }
 
     @Override
-    public boolean covers(DirectBuffer request, int offset) {
-        SelectorView select =
-                new SelectorView().wrap(new MessageSequence().first(request, offset, request.capacity() - offset));
+    public boolean covers(DirectBuffer request, int offset, int length) {
+        SelectorView select = new SelectorView().wrap(new MessageSequence().first(request, offset, length));
         return catalog.covering(new KeyRange().wrap(select.key(), select.rangeEnd())) != null;
     }
 

@@ -12,7 +12,7 @@ public interface IndexesView {
     int sliceEntries();
 
     /** Whether an index covers the range of the SelectRequest or SelectWatchRequest at {@code offset}. */
-    boolean covers(DirectBuffer request, int offset);
+    boolean covers(DirectBuffer request, int offset, int length);
 
     /** Bytes of index pages that a request may copy if it removes {@code keyCount} keys. */
     long removalBytes(DirectBuffer request, int offset, int length, long keyCount);

@@ -9,9 +9,9 @@ import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.PutFlagsDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.view.DeleteRangeView;
+import io.stele.transport.view.PutView;
 import org.agrona.DirectBuffer;
 
 /** Executes puts and deletions, alone or in a transaction. */
@@ -20,8 +20,8 @@ public final class Operations {
     private final KeySpace space;
     private final LeaseTable leases;
     private final Cursor keyCursor;
-    private final PutRequestDecoder put = new PutRequestDecoder();
-    private final DeleteRangeRequestDecoder delete = new DeleteRangeRequestDecoder();
+    private final PutView put = new PutView();
+    private final DeleteRangeView delete = new DeleteRangeView();
     private final KeyRange range = new KeyRange();
     private final KeyRecord record = new KeyRecord();
     private final RevisionView content = new RevisionView();
@@ -41,7 +41,7 @@ public final class Operations {
 
     /** Checks a standalone put against the state; returns the error, or null. */
     public ApiError checkPut(MessageSequence sequence) {
-        put.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        put.wrap(sequence);
         if (put.lease() != 0 && !leases.exists(put.lease())) {
             return ApiError.LEASE_NOT_FOUND;
         }
@@ -49,31 +49,29 @@ public final class Operations {
         if (!flags.ignoreValue() && !flags.ignoreLease()) {
             return null;
         }
-        int keyOffset = put.limit() + PutRequestDecoder.keyHeaderLength();
-        return space.find(sequence.buffer(), keyOffset, put.keyLength(), record) ? null : ApiError.KEY_NOT_FOUND;
+        int keyOffset = put.key().offset();
+        return space.find(sequence.buffer(), keyOffset, put.key().length(), record) ? null : ApiError.KEY_NOT_FOUND;
     }
 
     /** Whether the sequence's put is sure to store its value, under a checksum derived from the entry's. */
     public boolean carriesChecksum(MessageSequence sequence, int entryLength) {
-        put.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        put.skipKey();
+        put.wrap(sequence);
         boolean mayBeRefused = put.lease() != 0
                 || put.sessionId() != 0
                 || put.flags().ignoreValue()
                 || put.flags().ignoreLease();
-        return !mayBeRefused && space.carriesChecksum(put.valueLength(), entryLength);
+        return !mayBeRefused && space.carriesChecksum(put.value().length(), entryLength);
     }
 
     /** Does the put that the sequence is on. */
     public void put(MessageSequence sequence, ReplyEncoder reply, boolean nested) {
         DirectBuffer buffer = sequence.buffer();
-        put.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        put.wrap(sequence);
         PutFlagsDecoder flags = put.flags();
-        int keyLength = put.keyLength();
-        int keyOffset = put.limit() + PutRequestDecoder.keyHeaderLength();
-        put.skipKey();
-        int valueLength = put.valueLength();
-        int valueOffset = put.limit() + PutRequestDecoder.valueHeaderLength();
+        int keyLength = put.key().length();
+        int keyOffset = put.key().offset();
+        int valueLength = put.value().length();
+        int valueOffset = put.value().offset();
         counts.puts++;
         counts.putBytes += keyLength + valueLength;
         KeyRecord existing = space.findForPut(buffer, keyOffset, keyLength, record) ? record : null;
@@ -107,13 +105,12 @@ public final class Operations {
     /** In a probe: what {@link #checkPut} and {@link #put} read. */
     public void fetchPut(MessageSequence sequence, boolean hasReply) {
         DirectBuffer buffer = sequence.buffer();
-        put.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        put.wrap(sequence);
         PutFlagsDecoder flags = put.flags();
-        int keyLength = put.keyLength();
-        int keyOffset = put.limit() + PutRequestDecoder.keyHeaderLength();
-        put.skipKey();
-        int valueOffset = put.limit() + PutRequestDecoder.valueHeaderLength();
-        Slice value = new Slice().wrap(buffer, valueOffset, put.valueLength());
+        int keyLength = put.key().length();
+        int keyOffset = put.key().offset();
+        int valueOffset = put.value().offset();
+        Slice value = new Slice().wrap(buffer, valueOffset, put.value().length());
         CacheProbe probe = space.prefetcher.probe;
         if (put.lease() != 0) {
             probe.attempt(() -> leases.exists(put.lease()));
@@ -142,13 +139,8 @@ public final class Operations {
 
     /** Decodes a deletion into {@link #range}; returns whether it asks for the previous values. */
     private boolean decodeDelete(MessageSequence sequence) {
-        DirectBuffer buffer = sequence.buffer();
-        delete.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        int keyLength = delete.keyLength();
-        int keyOffset = delete.limit() + DeleteRangeRequestDecoder.keyHeaderLength();
-        delete.skipKey();
-        int endOffset = delete.limit() + DeleteRangeRequestDecoder.rangeEndHeaderLength();
-        range.wrap(buffer, keyOffset, keyLength, endOffset, delete.rangeEndLength());
+        delete.wrap(sequence);
+        range.wrap(delete.key(), delete.rangeEnd());
         return delete.flags().previous();
     }
 

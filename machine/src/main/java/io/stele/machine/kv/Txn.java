@@ -9,13 +9,14 @@ import io.stele.storage.page.Slice;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.CompareDecoder;
-import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.PutFlagsDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.transport.view.CompareView;
+import io.stele.transport.view.PutView;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
@@ -31,8 +32,8 @@ public final class Txn {
     private final RangeScan scan;
     private final MessageSequence sequence = new MessageSequence();
     private final TxnRequestDecoder txn = new TxnRequestDecoder();
-    private final CompareDecoder compare = new CompareDecoder();
-    private final PutRequestDecoder put = new PutRequestDecoder();
+    private final CompareView compare = new CompareView();
+    private final PutView put = new PutView();
     private final RangeRequestDecoder range = new RangeRequestDecoder();
     private final KeyRange compareRange = new KeyRange();
     private final Cursor compareCursor;
@@ -126,7 +127,7 @@ public final class Txn {
     private void fetchCompare() {
         decodeCompare();
         Prefetcher prefetcher = space.prefetcher;
-        boolean readsValues = compare.targetRaw() == CompareTarget.VALUE.value();
+        boolean readsValues = compare.target() == CompareTarget.VALUE;
         int keyOffset = compareRange.keyOffset();
         if (compareRange.isSingleKey()) {
             prefetcher.key(buffer, keyOffset, compareRange.keyLength(), space.revision(), readsValues);
@@ -197,7 +198,7 @@ public final class Txn {
 
     /** Unlike a range outside, one in a transaction takes only 0 for "newest": less is compacted. */
     private ApiError checkRange() {
-        range.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(range);
         long revision = range.revision();
         if (revision == 0) {
             return null;
@@ -209,11 +210,10 @@ public final class Txn {
     }
 
     private ApiError checkPut() {
-        put.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        put.wrap(sequence);
         PutFlagsDecoder flags = put.flags();
         if (flags.ignoreValue() || flags.ignoreLease()) {
-            int keyOffset = put.limit() + PutRequestDecoder.keyHeaderLength();
-            if (!space.find(buffer, keyOffset, put.keyLength(), record)) {
+            if (!space.find(buffer, put.key().offset(), put.key().length(), record)) {
                 return ApiError.KEY_NOT_FOUND;
             }
         }
@@ -258,14 +258,8 @@ public final class Txn {
     }
 
     private void decodeCompare() {
-        compare.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        int keyLength = compare.keyLength();
-        int keyOffset = compare.limit() + CompareDecoder.keyHeaderLength();
-        compare.skipKey();
-        int endLength = compare.rangeEndLength();
-        int endOffset = compare.limit() + CompareDecoder.rangeEndHeaderLength();
-        compare.skipRangeEnd();
-        compareRange.wrap(buffer, keyOffset, keyLength, endOffset, endLength);
+        compare.wrap(sequence);
+        compareRange.wrap(compare.key(), compare.rangeEnd());
     }
 
     private boolean holds() {
@@ -298,7 +292,7 @@ public final class Txn {
 
     /** Compares an absent key: its numbers count as 0, and every value comparison fails. */
     private boolean holdsForNothing() {
-        if (compare.targetRaw() == CompareTarget.VALUE.value()) {
+        if (compare.target() == CompareTarget.VALUE) {
             return false;
         }
         record.createRevision = 0;
@@ -309,41 +303,36 @@ public final class Txn {
     }
 
     private boolean holdsForRecord() {
-        short target = compare.targetRaw();
-        int order = 0; // an unknown target compares as equal
-        if (target == CompareTarget.VALUE.value()) {
-            space.content(record.modRevision, record.modSubRevision, content);
-            order = Bytes.compare(
-                    content.buffer(),
-                    content.valueOffset(),
-                    content.valueLength(),
-                    buffer,
-                    compare.limit() + CompareDecoder.valueHeaderLength(),
-                    compare.valueLength());
-        } else if (target == CompareTarget.VERSION.value()) {
-            order = Long.compare(record.version, compare.number());
-        } else if (target == CompareTarget.CREATE.value()) {
-            order = Long.compare(record.createRevision, compare.number());
-        } else if (target == CompareTarget.MOD.value()) {
-            order = Long.compare(record.modRevision, compare.number());
-        } else if (target == CompareTarget.LEASE.value()) {
-            order = Long.compare(record.lease, compare.number());
-        }
-        short result = compare.resultRaw();
-        if (result == CompareResult.EQUAL.value()) {
-            return order == 0;
-        }
-        if (result == CompareResult.NOT_EQUAL.value()) {
-            return order != 0;
-        }
-        if (result == CompareResult.GREATER.value()) {
-            return order > 0;
-        }
-        return result != CompareResult.LESS.value() || order < 0; // an unknown relation always holds
+        int order = switch (compare.target()) {
+            case VALUE -> compareValue();
+            case VERSION -> Long.compare(record.version, compare.number());
+            case CREATE -> Long.compare(record.createRevision, compare.number());
+            case MOD -> Long.compare(record.modRevision, compare.number());
+            case LEASE -> Long.compare(record.lease, compare.number());
+            case NULL_VAL, SBE_UNKNOWN -> 0; // as in etcd, an unknown target compares as equal
+        };
+        return switch (compare.result()) {
+            case EQUAL -> order == 0;
+            case NOT_EQUAL -> order != 0;
+            case GREATER -> order > 0;
+            case LESS -> order < 0;
+            case NULL_VAL, SBE_UNKNOWN -> true; // as in etcd, an unknown relation always holds
+        };
+    }
+
+    private int compareValue() {
+        space.content(record.modRevision, record.modSubRevision, content);
+        return Bytes.compare(
+                content.buffer(),
+                content.valueOffset(),
+                content.valueLength(),
+                buffer,
+                compare.value().offset(),
+                compare.value().length());
     }
 
     private void decodeTxn() {
-        txn.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        sequence.decode(txn);
     }
 
     private void skip(long count) {

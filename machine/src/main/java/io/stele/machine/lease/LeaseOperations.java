@@ -25,6 +25,7 @@ import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.view.BytesView;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -48,6 +49,7 @@ public final class LeaseOperations {
     private final LeaseRevokeRequestDecoder revoke = new LeaseRevokeRequestDecoder();
     private final LeaseExpireRequestDecoder expire = new LeaseExpireRequestDecoder();
     private final LeaseCheckpointRequestDecoder checkpoint = new LeaseCheckpointRequestDecoder();
+    private final BytesView items = new BytesView();
     private final LeaseTimeToLiveRequestDecoder timeToLive = new LeaseTimeToLiveRequestDecoder();
     private final LeaseLeasesRequestDecoder list = new LeaseLeasesRequestDecoder();
     private final LeaseRecord record = new LeaseRecord();
@@ -66,7 +68,7 @@ public final class LeaseOperations {
     }
 
     public void grant(MessageSequence request, long logIndex, ReplyEncoder reply) {
-        grant.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(grant);
         long leaseId = grant.leaseId() == 0 ? freeId(logIndex) : grant.leaseId();
         if (grant.ttl() > MachineLimits.LEASE_TTL_MAX) {
             fail(ApiError.LEASE_TTL_TOO_LARGE, grant.correlationId(), reply);
@@ -98,7 +100,7 @@ public final class LeaseOperations {
     }
 
     public void revoke(MessageSequence request, ReplyEncoder reply) {
-        revoke.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(revoke);
         if (!leases.exists(revoke.leaseId())) {
             fail(ApiError.LEASE_NOT_FOUND, revoke.correlationId(), reply);
             return;
@@ -111,7 +113,7 @@ public final class LeaseOperations {
     }
 
     public void expire(MessageSequence request, long term) {
-        expire.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(expire);
         long leaseId = expire.leaseId();
         if (expire.term() == term && leases.find(leaseId, record) && record.epoch == expire.epoch()) {
             end(leaseId);
@@ -124,7 +126,7 @@ public final class LeaseOperations {
 
     /** Rejects an expiry, which the leader has to propose again later. */
     public void refuseExpiry(MessageSequence request) {
-        expire.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(expire);
         observer.onExpiryRefused(expire.leaseId());
     }
 
@@ -141,15 +143,13 @@ public final class LeaseOperations {
     /** In a probe: what a grant, a revocation or an expiry reads. Of a lease's keys it covers the first batch. */
     public void fetch(MessageSequence request, long logIndex) {
         if (request.templateId() == LeaseGrantRequestDecoder.TEMPLATE_ID) {
-            grant.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+            request.decode(grant);
             leases.fetch(grant.leaseId() == 0 ? freeId(logIndex) : grant.leaseId());
             return;
         }
         long leaseId = request.templateId() == LeaseRevokeRequestDecoder.TEMPLATE_ID
-                ? revoke.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version())
-                        .leaseId()
-                : expire.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version())
-                        .leaseId();
+                ? request.decode(revoke).leaseId()
+                : request.decode(expire).leaseId();
         Prefetcher prefetcher = space.prefetcher;
         prefetcher.probe.attempt(() -> leases.fetch(leaseId));
         leases.collectKeys(leaseId, batch);
@@ -161,14 +161,14 @@ public final class LeaseOperations {
     }
 
     public void checkpoint(MessageSequence request, long logIndex, long term) {
-        checkpoint.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(checkpoint);
         if (checkpoint.term() != term) {
             return;
         }
         DirectBuffer buffer = request.buffer();
-        int length = checkpoint.leasesLength();
-        int from = checkpoint.limit() + LeaseCheckpointRequestDecoder.leasesHeaderLength();
-        for (int at = from; at + CHECKPOINT_ITEM_LENGTH <= from + length; at += CHECKPOINT_ITEM_LENGTH) {
+        items.wrapSkipped(buffer, checkpoint.skipLeases(), checkpoint.limit());
+        int end = items.offset() + items.length();
+        for (int at = items.offset(); at + CHECKPOINT_ITEM_LENGTH <= end; at += CHECKPOINT_ITEM_LENGTH) {
             long leaseId = buffer.getLong(at, LITTLE_ENDIAN);
             long grantedIndex = buffer.getLong(at + Long.BYTES, LITTLE_ENDIAN);
             long remaining = buffer.getLong(at + 2 * Long.BYTES, LITTLE_ENDIAN);
@@ -186,7 +186,7 @@ public final class LeaseOperations {
      * keys it read.
      */
     public int readTimeToLive(MessageSequence request, long secondsLeft, ReplyEncoder reply) {
-        timeToLive.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(timeToLive);
         long leaseId = timeToLive.leaseId();
         long granted = leases.ttl(leaseId);
         long left = granted < 0 || secondsLeft < 0 ? granted : secondsLeft;
@@ -220,7 +220,7 @@ public final class LeaseOperations {
     /** Opens a scan of all leases, without reading any yet. */
     public SlicedRead readAll(
             MessageSequence request, LongPredicate isPermitted, SortBudget sortBudget, int stepsPerSlice) {
-        list.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        request.decode(list);
         // The observer may change during the scan, when leadership changes.
         return new LeaseScan(
                 leases,

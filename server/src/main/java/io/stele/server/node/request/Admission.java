@@ -69,7 +69,7 @@ final class Admission {
     /** A long read-only transaction is proposed, because only an apply yields to heartbeats. */
     Route route(Envelope request) {
         if (request.type() == RequestType.SELECT_WATCH
-                && !state.machine().indexes().covers(request.buffer(), request.offset())) {
+                && !state.machine().indexes().covers(request.buffer(), request.offset(), request.length())) {
             return Route.READ_INDEX; // the index may have been created in an entry that this member has not applied
         }
         Route route = tableRoute(request);
