@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "starter.jar", matches = ".+")
 @ExtendWith(SteleExtension.class)
 final class ModulePathIT {
-    private static final String JARS = "(stele-(client|protocol)|agrona|micrometer-(commons|observation)|snakeyaml"
-            + "|spring-(boot|boot-autoconfigure|core|context|beans|aop|expression|jcl|cloud-context))-\\d.*jar";
+    private static final String JARS = "(stele-(client|protocol|transport)|agrona|micrometer-(commons|observation)"
+            + "|snakeyaml|spring-(boot|boot-autoconfigure|core|context|beans|aop|expression|jcl|cloud-context))-\\d.*jar";
     private static final String MAIN = """
             package app;
 
