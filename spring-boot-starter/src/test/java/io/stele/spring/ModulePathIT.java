@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SteleExtension.class)
 final class ModulePathIT {
     private static final String JARS = "(stele-(client|protocol|transport)|agrona|micrometer-(commons|observation)"
-            + "|snakeyaml|spring-(boot|boot-autoconfigure|core|context|beans|aop|expression|jcl|cloud-context))-\\d.*jar";
+            + "|snakeyaml|spring-(boot|boot-autoconfigure|core|context|beans|aop|expression|jcl|cloud-context))"
+            + "-\\d.*jar";
     private static final String MAIN = """
             package app;
 
