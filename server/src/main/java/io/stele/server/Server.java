@@ -27,6 +27,7 @@ import io.stele.server.node.NodeStatus;
 import io.stele.server.node.NodeThreads;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.ParkingIdleStrategy;
+import io.stele.server.node.agent.TickSchedule;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.platform.PeerBuffers;
@@ -410,7 +411,7 @@ public final class Server implements AutoCloseable {
             ClientLinkContext context = listeners.context(identity.clusterId(), identity.memberId());
             peers.addListeners(listeners);
             long yieldNs = config.threadingMode() == ThreadingMode.DEDICATED ? Long.MAX_VALUE : NodeThreads.YIELD_NS;
-            long sleepNsMax = TimeUnit.MILLISECONDS.toNanos(config.heartbeatIntervalMs()) / 2;
+            long sleepNsMax = TickSchedule.sleepNsMax(TimeUnit.MILLISECONDS.toNanos(config.heartbeatIntervalMs()));
             NodeSleep sleep = new NodeSleep(context, config.ioThreads(), yieldNs, sleepNsMax, peers.sockets());
             idle = sleep.idle();
             link = sleep.link();

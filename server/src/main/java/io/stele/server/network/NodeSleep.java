@@ -26,13 +26,13 @@ public final class NodeSleep {
             idle = new ParkingIdleStrategy(yieldNs, sleepNsMax, link::await, link::wakeup);
             peers.watchWith((channel, onPacket) -> link.watch(channel, () -> {
                 onPacket.run();
-                idle.wake();
+                idle.endSleep();
             }));
         } else {
             idle = new ParkingIdleStrategy(yieldNs, sleepNsMax);
             link = new NettyClientLink(context.loopCount(ioThreads).wakeup(idle::wake));
             // The callback may run only on the node thread, so just wake that thread, which polls peers every cycle.
-            peers.watchWith((channel, onPacket) -> link.watch(channel, idle::wake));
+            peers.watchWith((channel, onPacket) -> link.watch(channel, idle::endSleep));
         }
     }
 

@@ -5,6 +5,7 @@ import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.membership.Membership;
 import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.agent.TickSchedule;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
@@ -48,10 +49,13 @@ import org.agrona.concurrent.NanoClock;
  *   continue    slices of long reads and of unsynced watchers, after what was ready has left
  *   maintain    checkpoints, compaction, page reclamation
  * </pre>
+ *
+ * <p>A {@linkplain TickSchedule quiet} node that wakes only for a heartbeat or the peer link runs just the first two.
  */
 public final class NodeAgent implements Agent {
     private final CycleTime time;
     private final long tickNs;
+    private final TickSchedule ticks;
     private final ReplicatedLog log;
     private final RaftStatus raft;
     private final StateStore state;
@@ -78,9 +82,13 @@ public final class NodeAgent implements Agent {
     private final BackupHooks backup;
     private final LogListener logOutput = new LogOutput();
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
-    private long nextTickNs;
     private long lastCycleNs;
     private boolean areTimersDue;
+
+    /** Whether the phases after replicate found nothing to do when they last ran. */
+    private boolean isSettled;
+
+    private long sleepNs;
     private volatile NodeStatus status = new NodeStatus(false, 0, 0, false, false, false, false);
     private volatile boolean isPublished;
 
@@ -88,6 +96,7 @@ public final class NodeAgent implements Agent {
         config = owners.config();
         time = owners.time();
         tickNs = config.tickNs();
+        ticks = new TickSchedule(tickNs, NodeConfig.TICKS_PER_HEARTBEAT);
         log = owners.log();
         raft = log.status();
         state = owners.state();
@@ -127,19 +136,23 @@ public final class NodeAgent implements Agent {
     @Override
     public void onStart() {
         lastCycleNs = time.advance();
-        nextTickNs = lastCycleNs;
+        ticks.start(lastCycleNs);
     }
 
     @Override
     public int doWork() {
         try {
+            boolean wasWoken = waker.takeWakeUp();
             int workCount = ended(Phase.RECEIVE, receive(time.advance()));
             workCount += ended(Phase.REPLICATE, replicate(time.nanoTime()));
-            workCount += ended(Phase.APPLY, apply(workCount > 0));
-            workCount += ended(Phase.SUPERVISE, supervise(time.nanoTime()));
-            workCount += ended(Phase.RESPOND, respond(time.nanoTime()));
-            workCount += ended(Phase.CONTINUE, continueReads(workCount > 0, time.nanoTime()));
-            return workCount + ended(Phase.MAINTAIN, maintain(workCount > 0, time.nanoTime()));
+            if (!isQuiet(time.nanoTime()) || wasWoken || areTimersDue || !isSettled) {
+                workCount += runLaterPhases(workCount > 0);
+            } else {
+                peers.flush();
+            }
+            sleepNs = ticks.sleepNs(raft.isLeader(), time.nanoTime());
+            waker.sleepAtMost(sleepNs);
+            return workCount;
         } catch (StorageException e) {
             if (!canRepairFromPeers(e)) {
                 throw e;
@@ -147,6 +160,32 @@ public final class NodeAgent implements Agent {
             state.integrity().fence(e.getMessage());
             return 1 + log.drain(logOutput); // a cycle never ends with Raft ahead of the WAL
         }
+    }
+
+    private int runLaterPhases(boolean isBusy) {
+        isSettled = false;
+        int workCount = ended(Phase.APPLY, active(apply(isBusy)));
+        workCount += ended(Phase.SUPERVISE, supervise(time.nanoTime()));
+        workCount += ended(Phase.RESPOND, active(respond(time.nanoTime())));
+        workCount += ended(Phase.CONTINUE, active(continueReads(isBusy || workCount > 0, time.nanoTime())));
+        workCount += ended(Phase.MAINTAIN, active(maintain(isBusy || workCount > 0, time.nanoTime())));
+        isSettled = workCount == 0;
+        return workCount;
+    }
+
+    private boolean isQuiet(long nowNs) {
+        if (traffic.takeActivity() || state.machine().appliedIndex() < raft.lastIndex() || state.hasBackgroundWork()) {
+            ticks.onActivity(nowNs);
+        }
+        return ticks.isQuiet(nowNs);
+    }
+
+    /** Passes a work count through, and notes that the node is not quiet if there was work. */
+    private int active(int workCount) {
+        if (workCount > 0) {
+            ticks.onActivity(time.nanoTime());
+        }
+        return workCount;
     }
 
     private int ended(Phase phase, int workCount) {
@@ -160,7 +199,7 @@ public final class NodeAgent implements Agent {
         lastCycleNs = nowNs;
         state.updateSpacePolicy();
         state.pollDiskReads(nowNs);
-        int workCount = traffic.doWork(nowNs) + pipeline.poll(nowNs);
+        int workCount = tick(ticks.takeSkipped(nowNs), nowNs) + traffic.doWork(nowNs) + active(pipeline.poll(nowNs));
         if (peers.hasArrivals()) { // noticed while polling clients
             workCount += traffic.doWork(nowNs);
         }
@@ -168,8 +207,8 @@ public final class NodeAgent implements Agent {
     }
 
     private int replicate(long nowNs) {
-        int workCount = handshake.doWork(nowNs) + health.doWork(nowNs) + tick(nowNs);
-        workCount += pipeline.dispatch(nowNs) + log.drain(logOutput) + applier.fetchAhead();
+        int workCount = handshake.doWork(nowNs) + health.doWork(nowNs) + tick(ticks.takeDue(nowNs), nowNs);
+        workCount += active(pipeline.dispatch(nowNs)) + log.drain(logOutput) + applier.fetchAhead();
         return workCount + (log.inlineFsync().isDue() ? fsyncInline() : 0);
     }
 
@@ -224,17 +263,14 @@ public final class NodeAgent implements Agent {
         return workCount;
     }
 
-    private int tick(long nowNs) {
-        if (nowNs - nextTickNs < 0) {
+    private int tick(int count, long nowNs) {
+        if (count == 0) {
             return 0;
         }
         publishStatus(nowNs);
-
-        nextTickNs += tickNs;
-        if (nowNs - nextTickNs >= tickNs) {
-            nextTickNs = nowNs + tickNs; // ticks missed in a pause are not made up
+        for (int i = 0; i < count; i++) {
+            log.tick();
         }
-        log.tick();
         handshake.probeSilentLeader();
         areTimersDue = true;
         return 1;
@@ -278,7 +314,7 @@ public final class NodeAgent implements Agent {
         traffic.pollControlMessages();
         advanceDurableIndex(nowNs);
         health.doWork(nowNs);
-        tick(nowNs);
+        tick(ticks.takeDue(nowNs), nowNs);
         log.drain(logOutput);
         peers.flush();
     }
@@ -287,7 +323,7 @@ public final class NodeAgent implements Agent {
     private void yieldBetweenLongSteps() {
         long nowNs = time.source().nanoTime();
         health.onLongEntry(nowNs);
-        if (raft.isLeader() && nowNs - nextTickNs >= tickNs) {
+        if (raft.isLeader() && ticks.isWholeTickLate(nowNs)) {
             for (int i = 1; i < NodeConfig.TICKS_PER_HEARTBEAT; i++) {
                 log.tick();
             }
@@ -323,7 +359,7 @@ public final class NodeAgent implements Agent {
         return isPublished;
     }
 
-    void waker(Wakeable value) {
+    public void waker(Wakeable value) {
         waker = value;
     }
 
@@ -349,6 +385,11 @@ public final class NodeAgent implements Agent {
     public long dueNs(long otherwise) {
         long delayNs = pipeline.nextOutputDelayNs();
         return delayNs > 0 ? Math.min(delayNs, otherwise) : otherwise;
+    }
+
+    /** How long the node may sleep after the last cycle, as far as Raft's ticks are concerned. */
+    public long sleepNs() {
+        return sleepNs;
     }
 
     /** Completed rounds of the corruption check; for tests. */
@@ -406,12 +447,18 @@ public final class NodeAgent implements Agent {
         public void send(Message message) {
             if (message.type() == MessageType.HEARTBEAT) {
                 message.flag(diagnostics.cannotCommit()); // for health checks: Raft ignores it in every release
+                ticks.onHeartbeatSent();
+            } else if (message.type() == MessageType.HEARTBEAT_REPLY) {
+                ticks.onHeartbeatAnswered(time.nanoTime());
+            } else {
+                ticks.onActivity(time.nanoTime());
             }
             sender.send(message, time.nanoTime());
         }
 
         @Override
         public void onCommitted(long logIndex) {
+            ticks.onActivity(time.nanoTime());
             applier.onCommitted(logIndex);
         }
 

@@ -80,6 +80,7 @@ final class PeerTraffic implements PeerHandler {
     private long hadSegmentNs;
     private long malformedCount;
     private boolean isDuplicate;
+    private boolean hasBeenActive;
 
     PeerTraffic(
             RaftSender sender,
@@ -119,7 +120,16 @@ final class PeerTraffic implements PeerHandler {
         boolean defersAppends = awaitsSegment() && nowNs - hadSegmentNs < DEFERRAL_NS_MAX;
         int limit = receiver.isReceiving() ? SNAPSHOT_FRAMES_PER_CYCLE : FRAMES_PER_CYCLE;
         int workCount = defersAppends ? peers.pollUrgent(this, limit) : peers.poll(this, limit);
-        return workCount + sender.doWork() + snapshots.doWork(nowNs) + receiver.doWork(nowNs);
+        int sentCount = sender.doWork() + snapshots.doWork(nowNs) + receiver.doWork(nowNs);
+        hasBeenActive |= sentCount > 0;
+        return workCount + sentCount;
+    }
+
+    /** Whether requests, entries or snapshots have moved since the last call. */
+    boolean takeActivity() {
+        boolean result = hasBeenActive;
+        hasBeenActive = false;
+        return result;
     }
 
     private boolean awaitsSegment() {
@@ -145,7 +155,9 @@ final class PeerTraffic implements PeerHandler {
     }
 
     private void dispatch(long from, DirectBuffer buffer, int offset, int length, long nowNs) {
-        switch (reader.templateId(buffer, offset, length)) {
+        int templateId = reader.templateId(buffer, offset, length);
+        hasBeenActive |= templateId != RaftMessageDecoder.TEMPLATE_ID && templateId != IntroductionDecoder.TEMPLATE_ID;
+        switch (templateId) {
             case RaftMessageDecoder.TEMPLATE_ID -> step(decode(from, buffer, offset, length), nowNs);
             case ForwardedRequestDecoder.TEMPLATE_ID ->
                 pipeline.onForwardedRequest(from, buffer, offset, length, nowNs);
@@ -179,6 +191,7 @@ final class PeerTraffic implements PeerHandler {
     }
 
     private void step(Message message, long nowNs) {
+        hasBeenActive |= message.type() != MessageType.HEARTBEAT && message.type() != MessageType.HEARTBEAT_REPLY;
         if (!handshake.mayStep(message.type()) || hasNoSpaceFor(message)) {
             return;
         }

@@ -299,6 +299,11 @@ final class ClusterOptions {
                 + (backup == null ? "" : ", " + backup);
     }
 
+    /** Whether an idle node runs only at its own deadlines, and not also five times per heartbeat. */
+    boolean sleepsUntilDue() {
+        return prng.seed() >= SLOW_DISK_SEEDS_FROM && prng.seed() % 2 == 1;
+    }
+
     boolean sealsFrames() {
         return prng.seed() >= SEALED_SEEDS_FROM && prng.seed() % 3 == 0;
     }

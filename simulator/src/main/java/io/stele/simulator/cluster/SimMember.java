@@ -8,6 +8,7 @@ import io.stele.machine.StateMachine;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
+import io.stele.server.node.agent.Wakeable;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;
@@ -217,6 +218,9 @@ public final class SimMember {
         link = newLink;
         memberId = node.identity().memberId();
         node.writerAgent().wakers(() -> wake(world.time.nanoTime()), this::wakeWriterAgent);
+        if (world.options.sleepsUntilDue()) {
+            node.nodeAgent().waker(new UnreportedWakeUps());
+        }
         node.nodeAgent().onStart();
         appendedPosition = -1;
         applied = node.machine().appliedIndex();
@@ -351,11 +355,15 @@ public final class SimMember {
         if (node.log().wantsWork()) {
             world.scheduler.sooner(checkpointSlot, nowNs + world.options.fsyncNs);
         }
-        long waitNs = work > 0 ? world.options.cycleNs : node.nodeAgent().dueNs(idleNs);
+        long waitNs = work > 0 ? world.options.cycleNs : node.nodeAgent().dueNs(sleepNs());
         world.scheduler.sooner(nodeSlot, nowNs + waitNs);
         for (int i = 0; i < connectedClients.size(); i++) {
             connectedClients.get(i).receive();
         }
+    }
+
+    private long sleepNs() {
+        return world.options.sleepsUntilDue() ? node.nodeAgent().sleepNs() : idleNs;
     }
 
     /** Simulates a slow apply that is too short to count as a process pause. */
@@ -534,5 +542,18 @@ public final class SimMember {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** The worst case for a quiet node: only messages and ticks make it run all its phases. */
+    private static final class UnreportedWakeUps implements Wakeable {
+        @Override
+        public void wake() {
+            // the scheduler runs the cycles
+        }
+
+        @Override
+        public boolean takeWakeUp() {
+            return false;
+        }
     }
 }

@@ -35,6 +35,7 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
     private long nextSleepNs;
     private volatile Thread thread;
     private volatile boolean asleep;
+    private volatile boolean wasWoken;
 
     /**
      * Sleeps by parking the agent's thread.
@@ -121,9 +122,26 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
     }
 
     @Override
+    public boolean takeWakeUp() {
+        boolean result = wasWoken;
+        if (result) {
+            wasWoken = false;
+        }
+        return result;
+    }
+
+    @Override
     public void wake() {
-        // Queues publish with a release store, which a processor may still hold back while it reads the flag.
+        // Queues publish with a release store, which a processor may still hold back while it reads the flags.
         VarHandle.fullFence();
+        if (!wasWoken) {
+            wasWoken = true;
+        }
+        endSleep();
+    }
+
+    /** Wakes the agent for input that it polls in every duty cycle, so {@link #takeWakeUp} does not report it. */
+    public void endSleep() {
         if (asleep) {
             wakeUp.run();
         }

@@ -8,6 +8,11 @@ public interface Wakeable {
 
     void wake();
 
+    /** Called by the agent itself: whether {@link #wake} may have been called since it last asked. */
+    default boolean takeWakeUp() {
+        return true;
+    }
+
     /** Called by the agent itself to limit the duration of its next sleep. */
     default void sleepAtMost(long ns) {}
 }

@@ -36,6 +36,7 @@ public final class BackgroundWork {
     private long nextPollNs;
     private boolean isSweeping;
     private boolean isRelocating;
+    private boolean isScrubbing;
 
     /** {@code growthWindowNs}: see {@link GrowthForecast}. */
     public BackgroundWork(BackgroundBudget budget, NanoClock clock, long growthWindowNs) {
@@ -60,7 +61,8 @@ public final class BackgroundWork {
             nextPollNs = nowNs + POLL_INTERVAL_NS;
             poll(isDiskFull, nowNs);
         }
-        if (scrub.isInPass(nowNs) && budget.allows(Task.SCRUB, nowNs)) {
+        isScrubbing = scrub.isInPass(nowNs);
+        if (isScrubbing && budget.allows(Task.SCRUB, nowNs)) {
             long beginNs = clock.nanoTime();
             if (scrub.step(nowNs)) {
                 budget.charge(Task.SCRUB, beginNs, clock.nanoTime());
@@ -96,6 +98,11 @@ public final class BackgroundWork {
     void suspend() {
         isSweeping = false;
         isRelocating = false;
+        isScrubbing = false;
+    }
+
+    boolean isUnderWay() {
+        return isSweeping || isRelocating || isScrubbing;
     }
 
     /** The time after which the node should wake up to continue; 0 if it need not. */

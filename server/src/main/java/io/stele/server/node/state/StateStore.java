@@ -319,6 +319,11 @@ public final class StateStore implements StateView, AutoCloseable {
         return background.doWork(space.isExhausted(), nowNs);
     }
 
+    /** Whether background work or a disk read is under way, which needs duty cycles to continue. */
+    public boolean hasBackgroundWork() {
+        return background.isUnderWay() || store.pageCache().isReading();
+    }
+
     /** The time after which {@link #doBackgroundWork} should be called again; 0 if it can wait for the next tick. */
     public long backgroundDelayNs() {
         return background.delayNs();
