@@ -44,6 +44,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private static final int REQUESTS_PER_CYCLE = 512;
 
     private final ClientLink clients;
+    private final Runnable flushClients;
     private final StateView state;
     private final CycleTime time;
     private final Proposer raft;
@@ -88,6 +89,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             Peers peers,
             Diagnostics diagnostics) {
         this.clients = clients;
+        flushClients = clients::flush;
         this.state = state;
         this.time = time;
         raft = log.proposer();
@@ -336,7 +338,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     public void flush() {
-        watches.flush(clients);
+        watches.flush(flushClients);
     }
 
     // Events from the log, the peers and the state store

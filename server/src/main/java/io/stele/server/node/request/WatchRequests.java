@@ -16,7 +16,6 @@ import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
-import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.ErrorCode;
@@ -197,13 +196,13 @@ final class WatchRequests implements WatchOutput {
     }
 
     /** Flushes the clients' link. If that writes events, it counts as the watchers' time. */
-    void flush(ClientLink clients) {
+    void flush(Runnable flushClients) {
         if (pace.awaitsFlush()) {
             long beganNs = clock.nanoTime();
-            clients.flush();
+            flushClients.run();
             pace.onFlushed(beganNs, clock.nanoTime());
         } else {
-            clients.flush();
+            flushClients.run();
         }
     }
 
