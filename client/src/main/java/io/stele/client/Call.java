@@ -2,7 +2,6 @@ package io.stele.client;
 
 import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 
-import io.stele.client.internal.OrderedWrites;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
@@ -38,8 +37,8 @@ abstract class Call<T> implements ReplyHandler {
 
     int dedupSlot;
 
-    /** The series that this write belongs to, or null. */
-    final OrderedWrites series;
+    /** Whether this write only keeps an earlier one in its slot from being applied. */
+    boolean isFence;
 
     /** Keep-alives and logins use reserved slots when a connection is full. */
     boolean hasPriority;
@@ -81,7 +80,6 @@ abstract class Call<T> implements ReplyHandler {
         this.client = client;
         this.request = new HeapBuffer(request);
         this.isWrite = isWrite;
-        series = isWrite ? OrderedWrites.claim() : null;
         future = client.newFuture();
     }
 
@@ -139,7 +137,7 @@ abstract class Call<T> implements ReplyHandler {
     private void receive(DirectBuffer buffer, int offset, int length, boolean isPartial) {
         if (future.isSettled()) { // cancelled, or its handler has failed: drop the rest
             if (!isPartial) {
-                client.dispatcher.settled(this, false);
+                client.dispatcher.settled(this, false, false);
             }
             return;
         }
@@ -161,7 +159,7 @@ abstract class Call<T> implements ReplyHandler {
                 reader.timings(buffer, offset, length);
             }
             T result = decode(reader, reply);
-            client.dispatcher.settled(this, false);
+            client.dispatcher.settled(this, false, false);
             finish(result, null);
         }
     }
@@ -216,7 +214,7 @@ abstract class Call<T> implements ReplyHandler {
         if (isUncertain && known == Outcome.NOT_APPLIED && !isConclusive(code, text)) {
             known = Outcome.UNKNOWN; // refusing this attempt says nothing about the earlier one
         }
-        client.dispatcher.settled(this, true);
+        client.dispatcher.settled(this, true, isFence ? code != ErrorCode.NOT_FOUND : known == Outcome.UNKNOWN);
         finish(
                 null,
                 known == Outcome.UNKNOWN

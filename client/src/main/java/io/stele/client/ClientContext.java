@@ -45,7 +45,7 @@ public final class ClientContext {
 
     private ClientTls tls;
     private Boolean isCluster;
-    private Boolean isExactlyOnce;
+    private boolean isExactlyOnce = true;
 
     /** A server address. For a Unix domain socket, the host is the path and the port is -1. */
     record Endpoint(String host, int port, boolean isTls) {
@@ -242,7 +242,8 @@ public final class ClientContext {
 
     /**
      * Whether the cluster deduplicates this client's writes, so that a write whose reply was lost can be retried and is
-     * still applied once. Default: the value of {@link #cluster}. Recipes deduplicate some writes in any case.
+     * still applied once. A write that has failed with {@link UnknownOutcomeException} is then never applied after a
+     * write that the client starts later. Recipes do not depend on this. Default: true.
      */
     public ClientContext exactlyOnce(boolean value) {
         isExactlyOnce = value;
@@ -290,9 +291,6 @@ public final class ClientContext {
 
         if (isCluster == null) {
             isCluster = endpoints.size() > 1;
-        }
-        if (isExactlyOnce == null) {
-            isExactlyOnce = isCluster;
         }
         if (connectionCount < 1 || inFlightMax < 1 || inFlightMax > 32 * 1024 || threadCount < 1) {
             throw new IllegalArgumentException(

@@ -4,7 +4,6 @@ import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.ReplyReader.OpenedSession;
-import io.stele.client.internal.OrderedWrites;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
@@ -20,9 +19,7 @@ import io.stele.transport.codec.TxnRequestDecoder;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.IntArrayList;
 
@@ -32,6 +29,10 @@ import org.agrona.collections.IntArrayList;
  * <p>A write takes a free slot of a session and that slot's next sequence number, and keeps both until its outcome is
  * known or it is abandoned. When all slots are taken, another session is opened while the write waits. The first write
  * opens the first session.
+ *
+ * <p>A write that is abandoned with an unknown outcome may still be on its way, and leaves its slot <em>in doubt</em>.
+ * The next write then waits while the client sends a fence in each such slot: a write without an effect, whose higher
+ * sequence number makes the cluster reject the abandoned one. So no write is applied after one that was started later.
  */
 final class DedupSessions {
     private static final int SESSION_OFFSET = ENCODED_LENGTH + PutRequestDecoder.sessionIdEncodingOffset();
@@ -69,8 +70,10 @@ final class DedupSessions {
     private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
     private boolean isOpening;
 
-    /** The slot of each series whose last write failed. */
-    private final Map<OrderedWrites, Slot> kept = new HashMap<>();
+    /** The slots in doubt that have no fence under way. */
+    private final List<Slot> doubtful = new ArrayList<>();
+
+    private int fenceCount;
 
     /** Whether the server does not support sessions. */
     private boolean isUnsupported;
@@ -83,7 +86,7 @@ final class DedupSessions {
 
     /** Whether a request is a write that is to be deduplicated. */
     boolean appliesTo(Call<?> call) {
-        if (!isExactlyOnce && call.series == null) {
+        if (!isExactlyOnce) {
             return false;
         }
         return switch (RequestFrame.templateId(call.request, 0)) {
@@ -104,7 +107,7 @@ final class DedupSessions {
     boolean assign(Call<?> call) {
         boolean mustOpen;
         synchronized (this) {
-            if (isUnsupported || take(call)) {
+            if (isUnsupported || (waiting.isEmpty() && take(call))) {
                 return true;
             }
             waiting.add(call);
@@ -113,6 +116,7 @@ final class DedupSessions {
         if (mustOpen) {
             open();
         }
+        fence();
         return false;
     }
 
@@ -122,16 +126,14 @@ final class DedupSessions {
     }
 
     private boolean mustOpen() {
-        boolean mustOpen = !isOpening && sessions.size() < sessionsMax;
+        boolean mustOpen = !isOpening && sessions.size() < sessionsMax && !hasDoubts();
         isOpening |= mustOpen;
         return mustOpen;
     }
 
     private boolean take(Call<?> call) {
-        Slot own = call.series == null ? null : kept.remove(call.series);
-        if (own != null && !own.session.isLost) { // the cluster rejects every write of a lost session
-            number(call, own.session, own.index);
-            return true;
+        if (hasDoubts()) {
+            return false;
         }
         for (int i = sessions.size() - 1; i >= 0; i--) {
             DedupSession session = sessions.get(i);
@@ -151,18 +153,67 @@ final class DedupSessions {
         session.nextSequences[slot] += session.nextSequences.length;
     }
 
-    /** Keeps the slot of a failed write for the next write of its series. */
-    synchronized void keep(Call<?> call) {
-        if (call.dedupSession != null) {
-            kept.put(call.series, new Slot(call.dedupSession, call.dedupSlot));
+    private boolean hasDoubts() {
+        return fenceCount > 0 || !doubtful.isEmpty();
+    }
+
+    /** The write will not be sent again, but may still be applied. */
+    void doubt(Call<?> call) {
+        synchronized (this) {
+            if (!call.dedupSession.isLost) { // the cluster rejects every write of a lost session
+                doubtful.add(new Slot(call.dedupSession, call.dedupSlot));
+            }
             call.dedupSession = null;
+            if (waiting.isEmpty() || call.isFence) {
+                return;
+            }
+        }
+        client.schedule(this::fence, 0);
+    }
+
+    /** Sends the fences, if a write waits for them. No lease has the ID 0, so revoking it changes nothing. */
+    private void fence() {
+        List<Call<?>> fences = new ArrayList<>();
+        synchronized (this) {
+            if (doubtful.isEmpty() || waiting.isEmpty() || client.dispatcher.isClosed) {
+                return;
+            }
+            for (Slot slot : doubtful) {
+                Call<?> call = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
+                call.isFence = true;
+                call.isProbe = true;
+                number(call, slot.session, slot.index);
+                fences.add(call);
+            }
+            doubtful.clear();
+            fenceCount += fences.size();
+        }
+        for (Call<?> call : fences) {
+            var unused = client.startInternal(call).whenComplete((revoked, failure) -> onFenceEnded(failure));
         }
     }
 
-    /** Frees the slot that a series has kept. Returns the waiting write that got the slot, or null. */
-    synchronized Call<?> release(OrderedWrites series) {
-        Slot slot = kept.remove(series);
-        return slot == null ? null : free(slot.session, slot.index);
+    private void onFenceEnded(Throwable failure) {
+        boolean mustRepeat;
+        synchronized (this) {
+            fenceCount--;
+            mustRepeat = fenceCount == 0 && !doubtful.isEmpty();
+        }
+        if (failure instanceof SteleException e && isRefusal(e)) {
+            failWaiting(e);
+        } else if (mustRepeat) {
+            client.schedule(this::fence, REOPEN_NS);
+        } else {
+            resume(false);
+        }
+    }
+
+    /** Whether a session or a fence was refused for a reason that the waiting writes would meet too. */
+    private static boolean isRefusal(SteleException e) {
+        return switch (e.code()) {
+            case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, FAILED_PRECONDITION, DATA_LOSS -> true;
+            default -> false;
+        };
     }
 
     /** Frees the slot of a write that will not be sent again. Returns the waiting write that got the slot, or null. */
@@ -177,11 +228,7 @@ final class DedupSessions {
             return null;
         }
         session.free.addInt(slot);
-        Call<?> next = waiting.poll();
-        if (next != null) {
-            take(next);
-        }
-        return next;
+        return !waiting.isEmpty() && take(waiting.peek()) ? waiting.poll() : null;
     }
 
     /** The cluster has evicted this write's session. */
@@ -228,12 +275,6 @@ final class DedupSessions {
     }
 
     private void opened(OpenedSession opened, Throwable failure) {
-        if (failure instanceof SteleException e && isAuthFailure(e)) {
-            failWaiting(e);
-            return;
-        }
-        List<Call<?>> ready = new ArrayList<>();
-        boolean mustOpen;
         synchronized (this) {
             isOpening = false;
             if (failure == null) {
@@ -241,30 +282,36 @@ final class DedupSessions {
             } else {
                 isUnsupported |= failure instanceof SteleException e && e.code() == ErrorCode.UNIMPLEMENTED;
             }
+        }
+        if (failure instanceof SteleException e && isRefusal(e)) {
+            failWaiting(e);
+        } else {
+            resume(failure != null);
+        }
+    }
+
+    /** Sends the waiting writes that can have a slot now, and opens a session for the others. */
+    private void resume(boolean hasOpeningFailed) {
+        List<Call<?>> ready = new ArrayList<>();
+        boolean mustOpen;
+        synchronized (this) {
             while (!waiting.isEmpty() && (isUnsupported || take(waiting.peek()))) {
                 ready.add(waiting.poll());
             }
             mustOpen = !waiting.isEmpty() && !client.dispatcher.isClosed && mustOpen();
         }
         ready.forEach(client.dispatcher::submit);
-        if (mustOpen && failure == null) {
+        if (mustOpen && !hasOpeningFailed) {
             open();
         } else if (mustOpen) {
             client.schedule(this::open, REOPEN_NS); // a delay avoids a tight loop of failures
         }
     }
 
-    private static boolean isAuthFailure(SteleException e) {
-        return e.code() == ErrorCode.UNAUTHENTICATED
-                || e.code() == ErrorCode.PERMISSION_DENIED
-                || e.code() == ErrorCode.INVALID_ARGUMENT;
-    }
-
     /** The writes would be denied for the same reason, so report it now instead of a timeout later. */
     private void failWaiting(SteleException cause) {
         List<Call<?>> denied;
         synchronized (this) {
-            isOpening = false;
             denied = List.copyOf(waiting);
             waiting.clear();
         }

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.internal.OrderedWrites;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
@@ -97,7 +96,7 @@ final class Dispatcher {
     void submit(Call<?> call) {
         boolean wasAdmitted = waiting.remove(call); // before sending it, since a failure may add it again
         if (call.future.isSettled()) { // cancelled: it must not overwrite the caller's later writes
-            settled(call, true);
+            settled(call, true, call.isUncertain());
         } else if (send(call, wasAdmitted || call.isInternal)) {
             return;
         } else if (context.failFast && !call.isUncertain() && !call.isInternal) {
@@ -292,7 +291,7 @@ final class Dispatcher {
         }
         if (code == ErrorCode.ABORTED && call.dedupSession != null) {
             dedupSessions.lost(call);
-            boolean again = isNew && outcome == Outcome.NOT_APPLIED;
+            boolean again = isNew && outcome == Outcome.NOT_APPLIED && !call.isFence;
             if (again) {
                 waiting.add(call);
                 if (dedupSessions.assign(call)) {
@@ -339,29 +338,27 @@ final class Dispatcher {
         });
     }
 
-    /** The request will not be sent again, so its series or a waiting write can take its session slot. */
-    void settled(Call<?> call, boolean hasFailed) {
+    /**
+     * The request will not be sent again, so a waiting write can take its session slot.
+     *
+     * @param isInDoubt whether a write in that slot may still be applied
+     */
+    void settled(Call<?> call, boolean hasFailed, boolean isInDoubt) {
         if (!hasFailed && !call.hasPriority) {
             backlog.onProgress();
         }
-        OrderedWrites series = call.series;
-        if (hasFailed && series != null) {
-            dedupSessions.keep(call);
-            series.onEnd(() -> freeSlot(series));
+        if (call.dedupSession == null) {
             return;
         }
-        Call<?> next = call.dedupSession == null ? null : dedupSessions.release(call);
+        if (isInDoubt) {
+            dedupSessions.doubt(call);
+            return;
+        }
+        Call<?> next = dedupSessions.release(call);
         if (next != null && hasFailed) {
             submitSoon(next); // thousands may fail in a chain, which must not recurse
         } else if (next != null) {
             submit(next);
-        }
-    }
-
-    private void freeSlot(OrderedWrites series) {
-        Call<?> next = dedupSessions.release(series);
-        if (next != null) {
-            submitSoon(next);
         }
     }
 

@@ -68,7 +68,8 @@ public sealed class LeaseClient permits NamespacedLease {
     public CompletableFuture<LeaseKeeping> grantAndKeepAlive(long ttl, LeaseListener listener) {
         long sentNs = client.scheduler().nanoTime();
         long restoreCount = client.restoreCount();
-        return grant(ttl).thenApply(granted -> {
+        // A cluster that was rolled back hands out its IDs again, and a late revocation would end another's lease.
+        return grant(client.scheduler().random(1, Long.MAX_VALUE), ttl).thenApply(granted -> {
             LeaseKeeping keeping =
                     renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
             boolean isOfOldCluster = restoreCount != client.restoreCount()

@@ -62,6 +62,17 @@ final class NamespacedView implements ClientView {
         });
     }
 
+    /** Views of the same keys are equal, so that a session's recipes recognize its keys through either. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof NamespacedView view && whole.equals(view.whole) && namespace.equals(view.namespace);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * whole.hashCode() + namespace.hashCode();
+    }
+
     private WatchEvents without(WatchEvents events) {
         List<WatchEvent> inner = new ArrayList<>(events.events().size());
         for (WatchEvent event : events.events()) {

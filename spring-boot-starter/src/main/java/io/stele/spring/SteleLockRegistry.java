@@ -80,7 +80,11 @@ public final class SteleLockRegistry implements LockRegistry {
             return acquire(lock -> lock.tryLock(time, unit));
         }
 
-        /** Like Spring's registries, throws {@link ConcurrentModificationException} if the lock had been lost. */
+        /**
+         * Like Spring's registries, throws {@link ConcurrentModificationException} if the lock had been lost, by its
+         * lease or its key. A {@code LockRegistryLeaderInitiator} locks and unlocks at each heartbeat, and then steps
+         * down.
+         */
         @Override
         public void unlock() {
             DistributedLock lock = current();
@@ -93,7 +97,7 @@ public final class SteleLockRegistry implements LockRegistry {
             }
             if (!wasHeld) {
                 throw new ConcurrentModificationException(
-                        "the lease of the lock " + name + " was lost; another process may have held the lock");
+                        "the lease or key of the lock " + name + " was lost; another process may have held the lock");
             }
         }
 

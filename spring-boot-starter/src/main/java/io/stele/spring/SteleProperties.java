@@ -29,7 +29,7 @@ import org.springframework.util.StringUtils;
  * @param connectTimeout Timeout of one connection attempt.
  * @param requestTimeout Timeout of a request, including retries.
  * @param cluster Whether to discover members and follow the leader. By default, true with several endpoints.
- * @param exactlyOnce Whether the cluster deduplicates retried writes. By default, the value of stele.cluster.
+ * @param exactlyOnce Whether the cluster deduplicates retried writes. By default, true.
  * @param inFlightMax Limit of outstanding requests, beyond which callers wait.
  * @param failFast Whether requests beyond the limit fail instead of waiting.
  * @param ssl TLS settings.

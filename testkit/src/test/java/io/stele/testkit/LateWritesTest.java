@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,10 +117,29 @@ final class LateWritesTest {
     void shouldLeaveNoKeyWhenThePutArrivesAfterTheWithdrawal(
             Recipe recipe, boolean isExactlyOnce, EmbeddedStele stele, SteleClient admin) throws Exception {
         try (Rig rig = new Rig(stele, admin, isExactlyOnce)) {
-            rig.timeOut(1, () -> recipe.acquire(rig.session, rig.name)); // a get precedes the put
+            rig.timeOut(0, () -> recipe.acquire(rig.session, rig.name));
             retried(retried(() -> recipe.acquire(rig.session, rig.name))); // this waits for the withdrawal
             rig.proxy.deliverDelayed();
             assertEquals(List.of(), rig.keys());
+        }
+    }
+
+    /** The other put frees a deduplication slot, which the last one would otherwise take. */
+    @Test
+    void shouldRejectATimedOutPutAfterALaterOneByDefault(EmbeddedStele stele, SteleClient admin) throws Exception {
+        try (Proxy proxy = new Proxy(stele.endpoint(0));
+                SteleClient client = SteleClient.connect(
+                        new ClientContext().endpoints(proxy.endpoint()).requestTimeout(Duration.ofMillis(500)))) {
+            proxy.delay("delayed", 0);
+            while (!proxy.isDelaying()) {
+                CompletableFuture.allOf(
+                                client.kv().put("key", "delayed"), client.kv().put("other", "value"))
+                        .handle((result, failure) -> failure)
+                        .join();
+            }
+            retried(() -> client.kv().put("key", "last"));
+            proxy.deliverDelayed();
+            assertEquals(Bytes.of("last"), admin.blocking().get("key").first().value());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.stele.client.internal;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,34 +27,6 @@ public final class Background {
     }
 
     private Background() {}
-
-    /** Runs the task after a delay. */
-    public static void after(long delayNs, Runnable task) {
-        var unused = schedule(delayNs, task);
-    }
-
-    /** Runs the task after a delay, unless the result is complete by then. */
-    public static void unlessDone(CompletableFuture<?> result, long delayNs, Runnable task) {
-        Future<?> timer = schedule(delayNs, task);
-        var unused = result.whenComplete((value, failure) -> timer.cancel(false));
-    }
-
-    /** Returns a future that completes after a delay. */
-    public static CompletableFuture<Void> delay(long delayNs) {
-        CompletableFuture<Void> passed = new CompletableFuture<>();
-        unlessDone(passed, delayNs, () -> passed.complete(null));
-        return passed;
-    }
-
-    /** Completes the future on a background thread, because its stages may block. */
-    public static <T> void complete(CompletableFuture<T> future, T value) {
-        EXECUTOR.execute(() -> future.complete(value));
-    }
-
-    /** Fails the future on a background thread, because its stages may block. */
-    public static void fail(CompletableFuture<?> future, Throwable cause) {
-        EXECUTOR.execute(() -> future.completeExceptionally(cause));
-    }
 
     /** Runs the task on the executor after a delay. */
     public static Future<?> schedule(long delayNs, Runnable task) {

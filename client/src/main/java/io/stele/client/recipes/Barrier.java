@@ -2,74 +2,74 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.Compare;
-import io.stele.client.Op;
-import io.stele.transport.codec.CompareResult;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** Blocks any number of waiters until it is released. It has no lease, so it outlives the process that holds it. */
 public final class Barrier {
     private final ClientView client;
     private final Bytes key;
 
+    /** Supplies a future that completes when no call on this object so far can still write the key. */
+    private final AtomicReference<Supplier<CompletableFuture<Void>>> settled =
+            new AtomicReference<>(() -> CompletableFuture.completedFuture(null));
+
     public Barrier(ClientView client, String key) {
         this.client = client;
         this.key = Bytes.of(key);
     }
 
-    /** Raises the barrier. Fails with {@link RecipeException.Reason#HELD} if it is already held. */
+    /**
+     * Raises the barrier. Fails with {@link RecipeException.Reason#HELD} if it is already held. A call that fails or is
+     * cancelled is undone.
+     */
     public CompletableFuture<Void> hold() {
-        return client.kv()
-                .txn()
-                .when(Compare.createRevision(key, CompareResult.EQUAL, 0))
-                .then(Op.put(key, Bytes.EMPTY))
-                .commit()
-                .thenAccept(result -> {
-                    if (!result.succeeded()) {
-                        throw new RecipeException(RecipeException.Reason.HELD);
-                    }
-                });
+        CompletableFuture<Void> earlier = new CompletableFuture<>();
+        AtomicReference<CompletableFuture<Void>> last = new AtomicReference<>(earlier);
+        Acquisition<Void> call = Acquisition.of(client, Acquisition.NO_RETRY, attempt -> raise(attempt, last));
+        var unused = follow(() -> call.result.exceptionallyCompose(failure -> last.get()))
+                .thenRun(() -> earlier.complete(null));
+        return call.start();
     }
 
+    /** Records how to wait for this call, and returns the wait for the previous one. */
+    private CompletableFuture<Void> follow(Supplier<CompletableFuture<Void>> end) {
+        return settled.getAndSet(end).get();
+    }
+
+    /** {@code last} holds the end of the latest claim, or of the earlier calls. */
+    private CompletableFuture<Void> raise(Attempt attempt, AtomicReference<CompletableFuture<Void>> last) {
+        Share share = Claim.start(ClaimRequest.permanent(
+                client, key, () -> new RecipeException(RecipeException.Reason.HELD), last.get()));
+        last.set(share.claim.over);
+        return attempt.own(share).thenAccept(raised -> {});
+    }
+
+    /** Lowers the barrier, whichever client raised it. If the deletion fails, it is retried in the background. */
     public CompletableFuture<Void> release() {
-        return client.kv().delete(key).thenAccept(deleted -> {});
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Cleanup<Void>> deletion = follow(() -> done)
+                .thenCompose(now -> client.kv().get(key))
+                .thenApply(found -> found.first() == null
+                        ? Cleanup.done(client, null)
+                        : Cleanup.deletion(client, key, found.first().createRevision()));
+        var unused = deletion.thenCompose(cleanup -> cleanup.over).whenComplete((over, failure) -> done.complete(null));
+        return deletion.thenCompose(cleanup -> cleanup.first);
     }
 
     /** Completes when the barrier is not held. Cancel the future to stop waiting. */
     public CompletableFuture<Void> await() {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        await(result);
-        return result;
+        return Acquisition.of(client, Acquisition.NO_RETRY, this::awaitRelease).start();
     }
 
-    private void await(CompletableFuture<Void> result) {
-        var unused = client.kv()
-                .get(key)
-                .whenComplete((found, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(failure);
-                    } else if (found.first() == null) {
-                        result.complete(null);
-                    } else {
-                        awaitRelease(found.header().revision() + 1, result);
-                    }
-                })
-                .exceptionally(
-                        thrown -> { // the client may have been closed meanwhile
-                            result.completeExceptionally(thrown);
-                            return null;
-                        });
-    }
-
-    private void awaitRelease(long revision, CompletableFuture<Void> result) {
-        CompletableFuture<Void> released = WaitQueue.awaitDeletion(client, key, revision);
-        var unusedEnd = result.whenComplete((done, failure) -> released.cancel(false)); // which also closes its watch
-        var unused = released.whenComplete((done, failure) -> {
-            if (failure == null) {
-                await(result);
-            } else {
-                result.completeExceptionally(failure);
-            }
+    private CompletableFuture<Void> awaitRelease(Attempt attempt) {
+        return client.kv().get(key).thenCompose(found -> {
+            long next = found.header().revision() + 1;
+            return found.first() == null
+                    ? CompletableFuture.completedFuture(null)
+                    : attempt.await(() -> KeyEvents.deletion(client, key, next))
+                            .thenCompose(woken -> awaitRelease(attempt));
         });
     }
 }

@@ -1,8 +1,11 @@
 package io.stele.client.recipes;
 
+import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.internal.Background;
+import io.stele.client.Compare;
+import io.stele.client.Op;
 import io.stele.client.internal.Unblocked;
+import io.stele.transport.codec.CompareResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -12,8 +15,8 @@ import java.util.function.Supplier;
 final class Cleanup<T> {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /** The result of the first request. */
-    final CompletableFuture<T> first;
+    /** The result of the first request. If that is also the last, {@link #over} completes before it. */
+    final CompletableFuture<T> first = new CompletableFuture<>();
 
     /** Completes when no further request will be sent. */
     final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -34,23 +37,41 @@ final class Cleanup<T> {
         this.client = client;
         this.retry = retry;
         this.mayRetry = mayRetry;
-        first = send(request).copy(); // cancelling a request could keep it from being sent
         client.beforeClose(() -> {}, over);
+        send(request);
     }
 
-    private CompletableFuture<T> send(Supplier<CompletableFuture<T>> request) {
-        CompletableFuture<T> sent = Unblocked.call(request);
-        var unused = sent.whenComplete((result, failure) -> {
+    /** A cleanup that has nothing to do. */
+    static <T> Cleanup<T> done(ClientView client, T result) {
+        return new Cleanup<>(client, () -> CompletableFuture.completedFuture(result), failure -> false);
+    }
+
+    /** Deletes a key that no claim of this process owns, unless it has been created anew. */
+    static Cleanup<Void> deletion(ClientView client, Bytes key, long revision) {
+        long restoreCount = client.restoreCount();
+        return new Cleanup<>(
+                client,
+                () -> deleteIfCreated(client, key, revision),
+                failure -> Failures.isUnavailable(failure) && restoreCount == client.restoreCount());
+    }
+
+    static CompletableFuture<Void> deleteIfCreated(ClientView client, Bytes key, long revision) {
+        return client.kv()
+                .txn()
+                .when(Compare.createRevision(key, CompareResult.EQUAL, revision))
+                .then(Op.delete(key))
+                .commit()
+                .thenAccept(result -> {});
+    }
+
+    private void send(Supplier<CompletableFuture<T>> request) {
+        var unused = Unblocked.call(request).whenComplete((result, failure) -> {
             if (failure == null || !mayRetry.test(failure) || client.isClosed()) {
                 over.complete(null);
             } else {
-                Background.after(RETRY_NS, this::sendAgain);
+                client.scheduler().after(RETRY_NS, () -> send(retry));
             }
+            Failures.settle(first, result, failure);
         });
-        return sent;
-    }
-
-    private void sendAgain() {
-        var unused = send(retry);
     }
 }

@@ -2,27 +2,23 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.internal.Signal;
+import io.stele.client.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * A fair, reentrant {@link Lock} that excludes both other processes and other threads, whether or not they share this
  * object or its session. It competes with a {@link Mutex} or an {@code etcdctl lock} of the same name.
  *
- * <p>The lock is lost when the session's lease expires, possibly while the holder is paused and cannot notice. Guard
- * writes with the fencing token or the condition from {@link #held}.
+ * <p>The lock is lost when its lease expires or its key is deleted, possibly while the holder is paused and cannot
+ * notice. Guard writes with the fencing token or the condition from {@link #held}.
  *
  * <p>Acquiring waits through an outage. It throws {@link RecipeException} if the session has expired, and {@link
  * io.stele.client.SteleException} if the cluster refuses a request or the client is closed. The {@code tryLock} methods
@@ -30,23 +26,23 @@ import java.util.function.Supplier;
  */
 public final class DistributedLock implements Lock {
     private final String name;
-    private final Function<Duration, CompletableFuture<Optional<Hold>>> acquirer;
+    private final Scheduler scheduler;
+    private final Function<Duration, CompletableFuture<Optional<Mutex.Held>>> acquirer;
 
     /** Held for as long as the distributed lock, and guards the fields below. */
     private final ReentrantLock local = new ReentrantLock(true);
 
-    private Hold hold;
-
-    private record Hold(Mutex.Held held, BooleanSupplier isValid, Supplier<CompletableFuture<Boolean>> release) {}
+    private Mutex.Held hold;
 
     private interface Wait<E extends Exception> {
-        Optional<Hold> on(CompletableFuture<Optional<Hold>> attempt) throws E;
+        void on(CompletableFuture<?> attempt) throws E;
     }
 
     /** A lock on an existing session. It cannot be acquired once that session has ended. */
     public DistributedLock(LeaseSession session, String name) {
         this.name = name;
-        acquirer = timeout -> tryOn(session, name, timeout);
+        scheduler = session.client().scheduler();
+        acquirer = timeout -> ownMutex(session, name).tryLock(timeout);
     }
 
     /**
@@ -56,36 +52,35 @@ public final class DistributedLock implements Lock {
     public DistributedLock(ClientView client, String name, Duration ttl) {
         this.name = name;
         DistributedSemaphore semaphore = new DistributedSemaphore(client, name, 1, ttl);
-        acquirer = timeout -> holding(
-                semaphore.tryAcquire(timeout),
-                permit -> new Hold(permit.held(), permit::isValid, permit::releaseIfHeld));
+        scheduler = client.scheduler();
+        acquirer = semaphore::tryHold;
     }
 
     @Override
     @SuppressWarnings("LockNotBeforeTry") // acquire unlocks on failure
     public void lock() {
         local.lock();
-        acquire(TimedWait.FOREVER, DistributedLock::join);
+        acquire(Acquisition.FOREVER, scheduler::awaitUninterruptibly);
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
         local.lockInterruptibly();
-        acquire(TimedWait.FOREVER, DistributedLock::get);
+        acquire(Acquisition.FOREVER, scheduler::await);
     }
 
     @Override
     public boolean tryLock() {
-        return local.tryLock() && acquire(Duration.ZERO, DistributedLock::join);
+        return local.tryLock() && acquire(Duration.ZERO, scheduler::awaitUninterruptibly);
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-        long startNs = System.nanoTime();
+        long startNs = scheduler.nanoTime();
         return local.tryLock(time, unit)
                 && acquire(
-                        Duration.ofNanos(Math.max(0, unit.toNanos(time))).minusNanos(System.nanoTime() - startNs),
-                        DistributedLock::get);
+                        Duration.ofNanos(Math.max(0, unit.toNanos(time))).minusNanos(scheduler.nanoTime() - startNs),
+                        scheduler::await);
     }
 
     /** Waits up to the timeout. See {@link Mutex#tryLock(Duration)}. */
@@ -106,12 +101,15 @@ public final class DistributedLock implements Lock {
     public boolean release() {
         requireOwner();
         try {
-            boolean wasValid = hold.isValid.getAsBoolean();
+            boolean wasValid = hold.isValid();
             if (local.getHoldCount() > 1) {
                 return wasValid;
             }
-            CompletableFuture<Boolean> released = hold.release.get();
-            return wasValid && join(released);
+            CompletableFuture<Boolean> released = hold.share().release();
+            if (wasValid) {
+                scheduler.awaitUninterruptibly(released);
+            }
+            return wasValid && resultOf(released);
         } finally {
             local.unlock();
         }
@@ -120,13 +118,13 @@ public final class DistributedLock implements Lock {
     /** Returns the current acquisition with its fencing token. Only the holding thread may call this. */
     public Mutex.Held held() {
         requireOwner();
-        return hold.held;
+        return hold;
     }
 
-    /** Whether the acquisition's lease is believed to be alive. Only the holding thread may call this. */
+    /** See {@link Mutex.Held#isValid}. Only the holding thread may call this. */
     public boolean isValid() {
         requireOwner();
-        return hold.isValid.getAsBoolean();
+        return hold.isValid();
     }
 
     /** Not supported. */
@@ -146,10 +144,11 @@ public final class DistributedLock implements Lock {
             return true;
         }
         hold = null;
-        CompletableFuture<Optional<Hold>> attempt = CompletableFuture.completedFuture(Optional.empty());
+        CompletableFuture<Optional<Mutex.Held>> attempt = CompletableFuture.completedFuture(Optional.empty());
         try {
             attempt = acquirer.apply(timeout);
-            hold = wait.on(attempt).orElse(null);
+            wait.on(attempt);
+            hold = resultOf(attempt).orElse(null);
             return hold != null;
         } finally {
             if (hold == null) {
@@ -160,59 +159,20 @@ public final class DistributedLock implements Lock {
         }
     }
 
-    /** Maps an attempt's result. Cancelling the mapped future cancels the attempt, or releases what it acquired. */
-    private static <T> CompletableFuture<Optional<Hold>> holding(
-            CompletableFuture<Optional<T>> attempt, Function<T, Hold> toHold) {
-        CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
-        var unusedEnd = result.whenComplete((acquired, failure) -> attempt.cancel(false));
-        var unused = attempt.whenComplete((acquired, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(failure);
-            } else if (!result.complete(acquired.map(toHold))) {
-                acquired.map(toHold).ifPresent(DistributedLock::discard);
-            }
-        });
-        return result;
+    private static void discard(Mutex.Held unwanted) {
+        var unused = unwanted.unlock();
     }
 
-    private static void discard(Hold unwanted) {
-        var unused = unwanted.release.get();
+    /** Each acquisition has a key of its own, so that the threads of a session exclude each other. */
+    private Mutex ownMutex(LeaseSession session, String lockName) {
+        return new Mutex(session, Bytes.of(lockName), "-" + Long.toHexString(scheduler.random(0, Long.MAX_VALUE)));
     }
 
-    /** Each acquisition has its own key, so a delayed release can never delete a later one's. */
-    private static CompletableFuture<Optional<Hold>> tryOn(LeaseSession session, String name, Duration timeout) {
-        Mutex mutex = new Mutex(session, Bytes.of(name), "-" + UUID.randomUUID());
-        return holding(mutex.tryLock(timeout), held -> new Hold(held, session::isLive, () -> delete(session, held)));
-    }
-
-    private static CompletableFuture<Boolean> delete(LeaseSession session, Mutex.Held held) {
-        ClientView client = session.client();
-        return new Cleanup<>(
-                        client,
-                        () -> client.kv().delete(held.key()).thenApply(result -> result.deleted() > 0),
-                        failure -> session.isLive())
-                .first;
-    }
-
-    private static <T> T join(CompletableFuture<T> future) {
+    private static <T> T resultOf(CompletableFuture<T> done) {
         try {
-            return Signal.of(future).join();
+            return done.join();
         } catch (CompletionException e) {
-            throw unwrapped(e);
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
-    }
-
-    private static <T> T get(CompletableFuture<T> future) throws InterruptedException {
-        try {
-            return Signal.of(future).get();
-        } catch (ExecutionException e) {
-            throw unwrapped(e);
-        }
-    }
-
-    private static RuntimeException unwrapped(Exception wrapper) {
-        return wrapper.getCause() instanceof RuntimeException cause
-                ? cause
-                : new CompletionException(wrapper.getCause());
     }
 }

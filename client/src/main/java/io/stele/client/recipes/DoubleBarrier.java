@@ -7,6 +7,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
+import io.stele.client.TxnResult;
 import io.stele.client.WatchOptions;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.SortOrder;
@@ -26,7 +27,8 @@ public final class DoubleBarrier {
 
     private final ClientView client;
     private final LeaseSession session;
-    private final WaitQueue queue;
+    private final Bytes prefix;
+    private final Bytes own;
     private final Bytes ready;
     private final int count;
 
@@ -38,7 +40,8 @@ public final class DoubleBarrier {
         this.client = session.client();
         this.session = session;
         this.count = count;
-        queue = new WaitQueue(client, Bytes.of(name + "/waiters/"));
+        prefix = Bytes.of(name + "/waiters/");
+        own = WaitQueue.keyOf(prefix, session.leaseId());
         ready = Bytes.of(name + "/ready");
     }
 
@@ -48,81 +51,78 @@ public final class DoubleBarrier {
      * withdraw.
      */
     public CompletableFuture<Void> enter() {
-        WaitQueue own = new WaitQueue(client, queue.prefix());
-        return own.contend(session, queue.keyOf(session), Bytes.EMPTY, place -> awaitAll(own, place));
+        return start(attempt -> attempt.own(session.claims.share(client, own, Bytes.EMPTY))
+                .thenCompose(claim -> awaitAll(attempt, claim)));
     }
 
-    private CompletableFuture<Void> awaitAll(WaitQueue own, WaitQueue.Place place) {
-        return waiters(0).thenCompose(found -> {
-            int before = (int) found.pairs().stream()
-                    .filter(pair -> pair.createRevision() < place.revision())
-                    .count();
+    private CompletableFuture<Void> start(Acquisition.Steps<Void> steps) {
+        return Acquisition.of(client, Acquisition.NO_RETRY, steps)
+                .during(session)
+                .start();
+    }
+
+    private CompletableFuture<Void> awaitAll(Attempt attempt, Claim claim) {
+        return waiters(claim.revision() - 1).thenCompose(found -> {
+            int before = found.pairs().size();
             if (before >= count) {
-                return KeyRemovals.delete(session, place.key()).thenAccept(left -> {
-                    throw new RecipeException(RecipeException.Reason.TOO_MANY);
-                });
+                throw new RecipeException(RecipeException.Reason.TOO_MANY);
             }
-            return before == count - 1 ? open(place) : awaitOpening(own, place, place.revision() + 1);
+            attempt.requireActive();
+            return before == count - 1 ? open(claim) : awaitOpening(attempt, claim);
         });
     }
 
-    /** Reads the key after each wake-up, because a compaction also ends the wait. */
-    private CompletableFuture<Void> awaitOpening(WaitQueue own, WaitQueue.Place place, long revision) {
-        return own.untilStopped(WaitQueue.awaitEvent(client, ready, PUTS.withStartRevision(revision)))
-                .thenCompose(woken -> queue.verify(place))
-                .thenCompose(there -> client.kv().get(ready))
-                .thenCompose(found -> {
-                    KeyValue opened = found.first();
-                    return opened != null && opened.modRevision() > place.revision()
-                            ? CompletableFuture.completedFuture(null)
-                            : awaitOpening(own, place, found.header().revision() + 1);
-                });
+    private CompletableFuture<Void> awaitOpening(Attempt attempt, Claim claim) {
+        return whileOwned(claim, Op.get(ready)).thenCompose(result -> {
+            KeyValue opened = ((GetResult) result.results().get(0)).first();
+            WatchOptions puts = PUTS.withStartRevision(result.header().revision() + 1);
+            return opened != null && opened.modRevision() > claim.revision()
+                    ? CompletableFuture.completedFuture(null)
+                    : attempt.await(() -> KeyEvents.first(client, ready, puts))
+                            .thenCompose(woken -> awaitOpening(attempt, claim));
+        });
     }
 
-    private CompletableFuture<Void> open(WaitQueue.Place place) {
-        return client.kv()
-                .txn()
-                .when(Compare.createRevision(place.key(), CompareResult.EQUAL, place.revision()))
-                .then(Op.put(ready, Bytes.EMPTY))
-                .commit()
-                .thenAccept(result -> {
-                    if (!result.succeeded()) {
-                        throw new RecipeException(RecipeException.Reason.SESSION_EXPIRED);
-                    }
-                });
+    private CompletableFuture<Void> open(Claim claim) {
+        return whileOwned(claim, Op.put(ready, Bytes.EMPTY)).thenAccept(opened -> {});
+    }
+
+    private CompletableFuture<TxnResult> whileOwned(Claim claim, Op op) {
+        return client.kv().txn().when(claim.isOwned()).then(op).commit().thenApply(result -> {
+            if (!result.succeeded()) {
+                throw claim.onKeyGone();
+            }
+            return result;
+        });
     }
 
     /** Completes when every participant has called this method or lost its session. */
     public CompletableFuture<Void> leave() {
-        WaitQueue waits = new WaitQueue(client, queue.prefix());
-        return session.whileLive(waits, client.kv().get(ready).thenCompose(found -> {
+        return start(attempt -> client.kv().get(ready).thenCompose(found -> {
             KeyValue opened = found.first();
-            return opened == null
-                    ? KeyRemovals.delete(session, queue.keyOf(session)) // the barrier never opened
-                    : leave(waits, opened.modRevision());
+            return opened == null ? depart(attempt) : leave(attempt, opened.modRevision());
         }));
     }
 
-    private CompletableFuture<Void> leave(WaitQueue waits, long round) {
+    private CompletableFuture<Void> leave(Attempt attempt, long round) {
         return waiters(round - 1).thenCompose(found -> {
             List<KeyValue> waiters = found.pairs();
-            Bytes own = queue.keyOf(session);
-            if (waiters.isEmpty()) { // that round is over; this session may already wait for the next
-                return KeyRemovals.delete(session, own).thenCompose(left -> close(round));
+            boolean isOldest = !waiters.isEmpty() && waiters.get(0).key().equals(own);
+            if (waiters.size() == (isOldest ? 1 : 0)) {
+                return depart(attempt).thenCompose(left -> close(round));
             }
-            Bytes oldest = waiters.get(0).key();
-            Bytes youngest = waiters.get(waiters.size() - 1).key();
+            Bytes awaited = waiters.get(isOldest ? waiters.size() - 1 : 0).key();
             long next = found.header().revision() + 1;
-            if (!oldest.equals(own)) {
-                return KeyRemovals.delete(session, own)
-                        .thenCompose(left -> waits.untilStopped(WaitQueue.awaitDeletion(client, oldest, next)))
-                        .thenCompose(gone -> leave(waits, round));
-            }
-            return waiters.size() == 1
-                    ? KeyRemovals.delete(session, own).thenCompose(left -> close(round))
-                    : waits.untilStopped(WaitQueue.awaitDeletion(client, youngest, next))
-                            .thenCompose(gone -> leave(waits, round));
+            return (isOldest ? CompletableFuture.<Void>completedFuture(null) : depart(attempt))
+                    .thenCompose(left -> attempt.await(() -> KeyEvents.deletion(client, awaited, next)))
+                    .thenCompose(gone -> leave(attempt, round));
         });
+    }
+
+    /** A call that was given up must not remove the key of the session's next round. */
+    private CompletableFuture<Void> depart(Attempt attempt) {
+        attempt.requireActive();
+        return session.claims.remove(own);
     }
 
     /** Deletes this round's ready key, but not a later round's. */
@@ -135,13 +135,13 @@ public final class DoubleBarrier {
                 .thenAccept(closed -> {});
     }
 
-    /** The waiters created up to this revision, or all for 0, oldest first. */
+    /** The waiters created up to this revision, oldest first. */
     private CompletableFuture<GetResult> waiters(long createdMax) {
         GetOptions options = GetOptions.DEFAULT
                 .withPrefix()
                 .withSort(SortTarget.CREATE, SortOrder.ASCEND)
                 .withCreateRevisions(0, createdMax)
                 .withKeysOnly();
-        return client.kv().get(queue.prefix(), options);
+        return client.kv().get(prefix, options);
     }
 }

@@ -4,9 +4,7 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.KeyValue;
-import io.stele.client.Op;
-import io.stele.client.PutOptions;
-import io.stele.transport.codec.CompareResult;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -24,47 +22,54 @@ public final class Election {
         prefix = name.plus("/");
     }
 
-    /** One term as leader. It lasts until it is resigned or the session ends. */
+    /** One term as leader. It lasts until it is resigned, its key is deleted or the session ends. */
+    @SuppressWarnings("ClassCanBeStatic") // it was released as an inner class
     public final class Leadership {
-        private final LeaseSession session;
-        private final WaitQueue.Place place;
+        private final Share share;
 
-        private Leadership(LeaseSession session, WaitQueue.Place place) {
-            this.session = session;
-            this.place = place;
+        private Leadership(Share share) {
+            this.share = share;
         }
 
         public Bytes key() {
-            return place.key();
+            return share.claim.key();
         }
 
         /** Returns the fencing token, which is greater than that of every earlier leader. */
         public long revision() {
-            return place.revision();
+            return share.claim.revision();
         }
 
         /** Returns a transaction condition that holds only during this term. */
         public Compare isStillLeading() {
-            return Compare.createRevision(place.key(), CompareResult.EQUAL, place.revision());
+            return share.claim.isOwned();
+        }
+
+        /** Whether the term is believed to last still. See {@link Mutex.Held#isValid}. */
+        public boolean isValid() {
+            return share.isValid();
+        }
+
+        /** Completes with the reason if the term ends other than by this object's {@link #resign}. */
+        public CompletableFuture<String> lost() {
+            return share.lost.copy();
         }
 
         /** Publishes a new value. Fails with {@link RecipeException.Reason#NOT_LEADER} after the term. */
         public CompletableFuture<Void> proclaim(Bytes value) {
-            return client.kv()
-                    .txn()
-                    .when(isStillLeading())
-                    .then(Op.put(place.key(), value, PutOptions.DEFAULT.withLease(session.leaseId())))
-                    .commit()
-                    .thenAccept(result -> {
-                        if (!result.succeeded()) {
-                            throw new RecipeException(RecipeException.Reason.NOT_LEADER);
-                        }
-                    });
+            return share.claim
+                    .update(value)
+                    .thenAccept(revision -> {})
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                            Failures.cause(failure) instanceof Claim.LostException
+                                            || Failures.cause(failure) instanceof RecipeException
+                                    ? new RecipeException(RecipeException.Reason.NOT_LEADER)
+                                    : failure));
         }
 
-        /** Ends this term. Has no effect if it has already ended. */
+        /** Ends this term, also for the session's other campaigns. Has no effect if it has already ended. */
         public CompletableFuture<Void> resign() {
-            return KeyRemovals.release(session.client(), client, place.key(), place.revision());
+            return share.release(true, List.of()).thenAccept(wasLeading -> {});
         }
     }
 
@@ -73,15 +78,22 @@ public final class Election {
      * to withdraw.
      */
     public CompletableFuture<Leadership> campaign(LeaseSession session, Bytes value) {
-        WaitQueue queue = new WaitQueue(client, prefix);
-        return queue.contend(session, queue.keyOf(session), value, place -> {
-            Leadership leadership = new Leadership(session, place);
-            boolean hasOtherValue =
-                    place.before() != null && !place.before().value().equals(value);
-            CompletableFuture<Void> proclaimed =
-                    hasOtherValue ? leadership.proclaim(value) : CompletableFuture.completedFuture(null);
-            return proclaimed.thenCompose(done -> queue.awaitTurn(place)).thenApply(turn -> leadership);
-        });
+        return Acquisition.of(client, Acquisition.NO_RETRY, attempt -> campaign(attempt, session, value))
+                .during(session)
+                .start();
+    }
+
+    private CompletableFuture<Leadership> campaign(Attempt attempt, LeaseSession session, Bytes value) {
+        Share share = session.claims.share(client, WaitQueue.keyOf(prefix, session.leaseId()), value);
+        return attempt.own(share)
+                .thenCompose(claim -> {
+                    attempt.requireActive();
+                    return value.equals(claim.value())
+                            ? CompletableFuture.completedFuture(claim)
+                            : claim.update(value).thenApply(revision -> claim);
+                })
+                .thenCompose(claim -> new WaitQueue(client, prefix).awaitTurn(attempt, claim))
+                .thenApply(turn -> new Leadership(share));
     }
 
     /** Returns the leader's key and value. Fails with {@link RecipeException.Reason#NO_LEADER} if there is none. */

@@ -4,7 +4,7 @@ import io.stele.client.ClientView;
 import io.stele.client.Outcome;
 import io.stele.client.SteleException;
 import io.stele.transport.codec.ErrorCode;
-import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Classifies the failures of the futures that recipes compose. */
@@ -15,15 +15,21 @@ final class Failures {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    static boolean isCancellation(Throwable failure) {
-        return cause(failure) instanceof CancellationException;
+    static boolean isLeaseGone(Throwable failure) {
+        return cause(failure) instanceof SteleException e && e.code() == ErrorCode.NOT_FOUND;
     }
 
-    /** Whether a new attempt on a new session may succeed without anything being reconfigured. */
-    static boolean isTransient(Throwable failure) {
-        return isUnavailable(failure)
-                || (cause(failure) instanceof RecipeException e
-                        && e.reason() == RecipeException.Reason.SESSION_EXPIRED);
+    /** Completes the future with the value, or with the failure if there is one. */
+    static <T> void settle(CompletableFuture<T> future, T value, Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(cause(failure));
+        }
+    }
+
+    static String message(Throwable failure) {
+        return String.valueOf(cause(failure).getMessage());
     }
 
     /** Whether a request failed because the cluster was unreachable, without a leader or overloaded. */

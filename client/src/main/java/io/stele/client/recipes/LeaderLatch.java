@@ -3,7 +3,6 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
-import io.stele.client.internal.Background;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,64 +30,59 @@ public final class LeaderLatch implements AutoCloseable {
 
     /** One period as leader. */
     public static final class Term {
-        private final LeaseSession session;
-        private final Election.Leadership leadership;
+        private final Claim claim;
         private final CompletableFuture<String> end;
         private final long marginNs;
         private volatile boolean isOver;
         private volatile CompletableFuture<Void> tick = new CompletableFuture<>();
 
-        private Term(
-                LeaseSession session, Election.Leadership leadership, CompletableFuture<String> end, long marginNs) {
-            this.session = session;
-            this.leadership = leadership;
+        private Term(Claim claim, CompletableFuture<String> end, long marginNs) {
+            this.claim = claim;
             this.end = end;
             this.marginNs = marginNs;
         }
 
         /** Returns the fencing token, which is greater than that of every earlier term. */
         public long token() {
-            return leadership.revision();
+            return claim.revision();
         }
 
         /** Returns a transaction condition that fails once another process can be the leader. */
         public Compare isStillLeading() {
-            return leadership.isStillLeading();
+            return claim.isOwned();
         }
 
         /** Reads the clock, so it is right after a pause, before any callback has run. Once false, it stays false. */
         public boolean isValid() {
-            if (end.isDone() || !session.isLive() || leftNs() <= 0) {
+            if (end.isDone() || !claim.isValid() || leftNs() <= 0) {
                 isOver = true;
             }
             return !isOver;
         }
 
         private long leftNs() {
-            return session.remaining().toNanos() - marginNs;
+            return claim.lease().remaining().toNanos() - marginNs;
         }
 
         private void endOnTime() {
             if (isValid()) {
-                tick = Background.delay(Math.min(leftNs(), marginNs));
+                tick = claim.client().scheduler().delay(Math.min(leftNs(), marginNs));
                 var unused = tick.thenRun(this::endOnTime);
                 if (end.isDone()) {
                     tick.cancel(false);
                 }
             } else {
-                end.complete(
-                        session.lost().getNow(session.client().isClosed() ? "the client was closed" : NOT_RENEWED));
+                end.complete(claim.whyEnded(claim.client().isClosed() ? "the client was closed" : NOT_RENEWED));
             }
         }
     }
 
     private final ClientView client;
-    private final Election election;
-    private final Bytes value;
+    private final WaitQueue queue;
     private final long ttlNs;
     private final Listener listener;
     private final Notifications notifications;
-    private final SessionLoop loop;
+    private final ClaimLoop loop;
     private volatile long restoreCount;
     private volatile long restoredNs;
     private volatile Term term;
@@ -97,13 +91,13 @@ public final class LeaderLatch implements AutoCloseable {
     private LeaderLatch(ClientView client, String name, String id, Duration ttl, Listener listener) {
         this.client = client;
         this.listener = Objects.requireNonNull(listener);
-        election = new Election(client, name);
-        value = Bytes.of(id);
-        notifications = new Notifications("the leader latch " + name);
-        loop = new SessionLoop(client, ttl, "the leader latch " + name, this::campaign);
+        queue = new WaitQueue(client, Bytes.of(name + "/"));
+        ClaimRequest request = ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), Bytes.of(id));
+        notifications = new Notifications(client.scheduler(), "the leader latch " + name);
+        loop = new ClaimLoop(client, "the leader latch " + name, () -> request, this::campaign);
         ttlNs = ttl.toNanos();
         restoreCount = client.restoreCount();
-        restoredNs = System.nanoTime() - ttlNs;
+        restoredNs = client.scheduler().nanoTime() - ttlNs;
     }
 
     /**
@@ -152,15 +146,15 @@ public final class LeaderLatch implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<?> campaign(LeaseSession session, CompletableFuture<String> end) {
-        CompletableFuture<Void> quiet = Background.delay(quietNs());
-        var unusedQuiet = end.thenRun(() -> quiet.cancel(false));
-        return quiet.thenCompose(passed -> {
-                    CompletableFuture<Election.Leadership> won = election.campaign(session, value);
-                    var unused = end.thenRun(() -> won.cancel(false));
-                    return won;
-                })
-                .thenCompose(won -> lead(new Term(session, won, end, ttlNs / MARGINS_PER_TTL)));
+    private CompletableFuture<?> campaign(Share share, CompletableFuture<String> end) {
+        Attempt attempt = new Attempt();
+        CompletableFuture<Void> won = attempt.await(() -> client.scheduler().delay(quietNs()))
+                .thenCompose(passed -> queue.awaitTurn(attempt, share.claim));
+        var unused = end.thenRun(() -> {
+            attempt.stopWaiting();
+            won.cancel(false);
+        });
+        return won.thenCompose(turn -> lead(new Term(share.claim, end, ttlNs / MARGINS_PER_TTL)));
     }
 
     /** The restored cluster may lack the key of a leader that has not noticed the restore. Its term ends in one TTL. */
@@ -168,9 +162,9 @@ public final class LeaderLatch implements AutoCloseable {
         long count = client.restoreCount();
         if (count != restoreCount) {
             restoreCount = count;
-            restoredNs = System.nanoTime();
+            restoredNs = client.scheduler().nanoTime();
         }
-        return Math.max(0, restoredNs + ttlNs - System.nanoTime());
+        return Math.max(0, restoredNs + ttlNs - client.scheduler().nanoTime());
     }
 
     private CompletableFuture<?> lead(Term granted) {
@@ -183,32 +177,10 @@ public final class LeaderLatch implements AutoCloseable {
         }
         var unusedGrant = notifications.send(() -> listener.onGranted(granted));
         granted.endOnTime();
-        watchKey(granted, granted.token() + 1);
         return granted.end.thenCompose(why -> {
             granted.tick.cancel(false);
-            granted.session.orphan(); // a listener that never returns must not keep the key
+            granted.claim.lease().stopRenewing(); // a listener that never returns must not keep the key
             return notifications.send(() -> listener.onRevoked(granted, why));
-        });
-    }
-
-    /**
-     * An operator may delete the key or revoke its lease. A compaction also ends the wait, so the key is read again.
-     */
-    private void watchKey(Term granted, long revision) {
-        if (granted.end.isDone()) {
-            return;
-        }
-        Bytes key = granted.leadership.key();
-        CompletableFuture<Void> deleted = WaitQueue.awaitDeletion(client, key, revision);
-        var unusedEnd = granted.end.thenRun(() -> deleted.cancel(false));
-        var unused = deleted.thenCompose(woken -> client.kv().get(key)).whenComplete((found, failure) -> {
-            if (failure != null) {
-                granted.end.complete(String.valueOf(Failures.cause(failure).getMessage()));
-            } else if (found.first() == null || found.first().createRevision() != granted.token()) {
-                granted.end.complete("the leader's key was deleted");
-            } else {
-                watchKey(granted, found.header().revision() + 1);
-            }
         });
     }
 }

@@ -1,14 +1,13 @@
 package io.stele.client.recipes;
 
-import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.LeaseKeeping;
-import io.stele.client.internal.Background;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A lease that is renewed in the background, on which locks and elections put their keys. If the process dies or is cut
@@ -18,41 +17,39 @@ public final class LeaseSession implements AutoCloseable {
     /** etcd's default session TTL, in seconds. */
     public static final long TTL_DEFAULT = 60;
 
+    /** The TTL that is assumed for a lease that this client did not grant, in seconds. */
+    static final long TTL_UNKNOWN = 10;
+
+    final SessionClaims claims = new SessionClaims(this);
+
     private final ClientView client;
     private final LeaseKeeping keeping;
-
-    private record Attempt(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {
-        boolean isAbandoned() {
-            return result.isDone()
-                    && (result.isCompletedExceptionally() || Optional.empty().equals(result.join()));
-        }
-    }
-
-    /** Pending acquisitions. A new one waits for an abandoned one on the same key, whose delete would remove it. */
-    private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
+    private final long ttl;
 
     /** One for each pending wait; run when the session ends. */
-    private final Set<Runnable> waits = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> waits = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final long restoreCount;
+    private volatile boolean isSingleUse;
 
     /** Completes with the reason when the session has ended. */
     private final CompletableFuture<String> ended = new CompletableFuture<>();
 
-    private LeaseSession(ClientView client, LeaseKeeping keeping) {
+    private LeaseSession(ClientView client, LeaseKeeping keeping, long ttl) {
+        this.ttl = ttl;
         this.client = client;
         this.keeping = keeping;
         restoreCount = client.restoreCount();
         var unused = keeping.lost().thenAccept(this::end);
     }
 
-    /** The waiters' keys go with the lease, and no event would wake them. */
     private void end(String why) {
         ended.complete(why);
-        waits.forEach(Background.EXECUTOR::execute);
+        claims.end(why);
+        List.copyOf(waits).forEach(client.scheduler()::execute);
     }
 
-    private void failOnEnd(CompletableFuture<?> result) {
+    void failOnEnd(CompletableFuture<?> result) {
         Runnable fail = () -> result.completeExceptionally(
                 client.isClosed()
                         ? Failures.clientClosed()
@@ -64,19 +61,24 @@ public final class LeaseSession implements AutoCloseable {
         }
     }
 
-    /** Completes like the wait, or fails when the session ends. However it ends, the queue's watches end too. */
-    <T> CompletableFuture<T> whileLive(WaitQueue queue, CompletableFuture<T> wait) {
-        CompletableFuture<T> result = wait.copy();
-        failOnEnd(result);
-        var unused = result.whenComplete((value, failure) -> queue.stopWaiting());
-        return result;
-    }
-
     static long seconds(Duration ttl) {
         if (ttl.getSeconds() < 1 || ttl.getNano() != 0) {
             throw new IllegalArgumentException("the TTL must be a positive, whole number of seconds, not " + ttl);
         }
         return ttl.getSeconds();
+    }
+
+    long ttl() {
+        return ttl;
+    }
+
+    /** Whether the cluster was restored since the session began, so that its ID and revisions may be another's. */
+    boolean isOfOldCluster() {
+        return restoreCount != client.restoreCount();
+    }
+
+    void stopRenewing() {
+        keeping.close();
     }
 
     Duration remaining() {
@@ -100,7 +102,7 @@ public final class LeaseSession implements AutoCloseable {
                                         : failure);
                         return;
                     }
-                    LeaseSession session = new LeaseSession(client, kept);
+                    LeaseSession session = new LeaseSession(client, kept, ttl);
                     if (!opened.complete(session)) {
                         session.close();
                     }
@@ -110,9 +112,22 @@ public final class LeaseSession implements AutoCloseable {
         return opened;
     }
 
-    /** Keeps an existing lease alive. */
+    /** Keeps an existing lease alive. The session's calls take over the locks and candidacies that are on it. */
     public static LeaseSession on(ClientView client, long leaseId) {
-        return new LeaseSession(client, client.lease().keepAlive(leaseId, why -> {}));
+        return new LeaseSession(client, client.lease().keepAlive(leaseId, why -> {}), TTL_UNKNOWN);
+    }
+
+    /**
+     * Declares that this session serves one lock or candidacy and ends with it, also if the call fails or is given up.
+     * The lease can then fence that call by itself, which saves three writes. Returns this session.
+     */
+    public LeaseSession singleUse() {
+        isSingleUse = true;
+        return this;
+    }
+
+    boolean isSingleUse() {
+        return isSingleUse;
     }
 
     public ClientView client() {
@@ -121,29 +136,6 @@ public final class LeaseSession implements AutoCloseable {
 
     public long leaseId() {
         return keeping.leaseId();
-    }
-
-    /**
-     * Registers an acquisition.
-     *
-     * @param result the caller's future; if it fails, is cancelled or becomes empty, the key is deleted
-     * @param over completes when the acquisition has succeeded or its key was deleted
-     */
-    void attempts(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {
-        Attempt attempt = new Attempt(key, result, over);
-        attempts.add(attempt);
-        failOnEnd(result);
-        client.beforeClose(() -> result.completeExceptionally(Failures.clientClosed()), over);
-        var unused = over.whenComplete((done, failure) -> attempts.remove(attempt));
-    }
-
-    /** Completes when no abandoned acquisition can still delete this key. */
-    CompletableFuture<Void> hasLeft(Bytes key) {
-        CompletableFuture<?>[] leaving = attempts.stream()
-                .filter(attempt -> attempt.key.equals(key) && attempt.isAbandoned())
-                .map(attempt -> attempt.over)
-                .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(leaving).handle((done, failure) -> null);
     }
 
     /** Whether the lease is believed to be alive. It may expire right afterwards: guard writes with a fencing token. */
@@ -160,7 +152,7 @@ public final class LeaseSession implements AutoCloseable {
     public void orphan() {
         keeping.close();
         Runnable expire = () -> end("the session was orphaned");
-        Background.unlessDone(ended, keeping.remaining().toNanos(), expire);
+        client.scheduler().unlessDone(ended, keeping.remaining().toNanos(), expire);
         client.beforeClose(expire, ended);
     }
 
@@ -170,15 +162,19 @@ public final class LeaseSession implements AutoCloseable {
      * restore nothing is sent, because the ID may belong to another client by now; a restored lease expires.
      */
     public CompletableFuture<Void> revoke() {
+        return revocation().first;
+    }
+
+    Cleanup<Void> revocation() {
         keeping.close();
         end("the session was closed");
-        return new Cleanup<>(client, this::sendRevoke, this::revokeAgain, Failures::isUnavailable).first;
+        return new Cleanup<>(client, this::sendRevoke, this::revokeAgain, Failures::isUnavailable);
     }
 
     private CompletableFuture<Void> sendRevoke() {
-        return restoreCount == client.restoreCount()
-                ? client.lease().revoke(leaseId()).thenAccept(revoked -> {})
-                : CompletableFuture.completedFuture(null);
+        return isOfOldCluster()
+                ? CompletableFuture.completedFuture(null)
+                : client.lease().revoke(leaseId()).thenAccept(revoked -> {});
     }
 
     /** Reads first, so that the client has reconnected and would know of a restore. */

@@ -3,31 +3,35 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
+import io.stele.client.KvClient;
+import io.stele.client.LeaseClient;
+import io.stele.client.Watch;
+import io.stele.client.WatchListener;
+import io.stele.client.WatchOptions;
 import io.stele.transport.codec.CompareResult;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A fair, asynchronous lock between sessions, compatible with etcd's. <b>It does not exclude threads that share a
- * session</b>: use {@link DistributedLock} for that.
+ * session</b>: use {@link DistributedLock} for that. The session keeps the lock until each of its acquisitions has been
+ * unlocked.
  *
- * <p>A holder that is paused for longer than its TTL loses the lock without noticing. Make writes to Stele conditional
- * on {@link Held#isStillHeld}. Pass {@link Held#revision} to other systems, and have them reject a token lower than one
- * they have seen.
+ * <p>A holder that is paused for longer than its TTL loses the lock before it can notice. Make writes to Stele
+ * conditional on {@link Held#isStillHeld}. Pass {@link Held#revision} to other systems, and have them reject a token
+ * lower than one they have seen.
  */
 public final class Mutex {
     private final LeaseSession session;
-    private final Bytes prefix;
+    private final WaitQueue queue;
     private final Bytes key;
-
-    /** The queue of each pending attempt. */
-    private final Set<WaitQueue> waiting = ConcurrentHashMap.newKeySet();
-
-    private final Set<TimedWait<Held>> timed = ConcurrentHashMap.newKeySet();
+    private final Set<Acquisition<?>> pending = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** Creates this session's handle on the named lock. */
     public Mutex(LeaseSession session, String name) {
@@ -41,8 +45,8 @@ public final class Mutex {
     /** Mutexes of one session exclude each other if their key suffixes differ. */
     Mutex(LeaseSession session, Bytes name, String keySuffix) {
         this.session = session;
-        prefix = name.plus("/");
-        key = newQueue().keyOf(session).plus(keySuffix);
+        queue = new WaitQueue(session.client(), name.plus("/"));
+        key = WaitQueue.keyOf(queue.prefix(), session.leaseId()).plus(keySuffix);
     }
 
     /**
@@ -52,14 +56,90 @@ public final class Mutex {
      * @param revision the fencing token, greater than that of every earlier holder
      */
     public record Held(Bytes key, long revision, ClientView client) {
-        /** Returns a transaction condition that holds only while this acquisition lasts. */
+        static Held of(Share share) {
+            return new Held(share.claim.key(), share.claim.revision(), new Acquired(share));
+        }
+
+        @Override
+        public ClientView client() {
+            return client instanceof Acquired acquired ? acquired.share.claim.client() : client;
+        }
+
+        /** Returns a transaction condition that holds only while the key exists. */
         public Compare isStillHeld() {
             return Compare.createRevision(key, CompareResult.EQUAL, revision);
         }
 
-        /** Releases this acquisition. Has no effect if it has ended, even if the session has locked again. */
+        /**
+         * Whether the lock is believed to be held. It turns false before the lease can expire, and shortly after
+         * another client has deleted the key or revoked the lease.
+         *
+         * @throws IllegalStateException if this object was constructed by the application, not by a lock
+         */
+        public boolean isValid() {
+            return share().isValid();
+        }
+
+        /**
+         * Completes with the reason if the lock is lost before it is unlocked.
+         *
+         * @throws IllegalStateException if this object was constructed by the application, not by a lock
+         */
+        public CompletableFuture<String> lost() {
+            return share().lost.copy();
+        }
+
+        /**
+         * Releases this acquisition. Has no effect if it has ended, even if the session has locked again. In an outage
+         * this fails, and is retried in the background.
+         */
         public CompletableFuture<Void> unlock() {
-            return KeyRemovals.release(client, client, key, revision);
+            return client instanceof Acquired acquired
+                    ? acquired.share.release().thenAccept(wasHeld -> {})
+                    : Cleanup.deletion(client, key, revision).first;
+        }
+
+        Share share() {
+            if (client instanceof Acquired acquired) {
+                return acquired.share;
+            }
+            throw new IllegalStateException("this Held was not returned by a lock");
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Held held
+                    && Objects.equals(key, held.key)
+                    && revision == held.revision
+                    && Objects.equals(client(), held.client());
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(key, revision);
+        }
+
+        @Override
+        public String toString() {
+            return "Held[key=" + key + ", revision=" + revision + ", client=" + client() + "]";
+        }
+    }
+
+    /** Carries an acquisition's share inside a {@link Held}, whose three components are part of the released API. */
+    private record Acquired(Share share) implements ClientView {
+        @Override
+        public KvClient kv() {
+            return share.claim.client().kv();
+        }
+
+        @Override
+        public LeaseClient lease() {
+            return share.claim.client().lease();
+        }
+
+        @Override
+        public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
+            return share.claim.client().watch(key, options, listener);
         }
     }
 
@@ -69,8 +149,8 @@ public final class Mutex {
      * queue.
      */
     public CompletableFuture<Held> lock() {
-        WaitQueue own = newQueue();
-        return pending(own, own.contend(session, key, Bytes.EMPTY, place -> turn(own, place)));
+        return track(Acquisition.of(session.client(), Acquisition.NO_RETRY, this::acquire))
+                .start();
     }
 
     /**
@@ -78,25 +158,10 @@ public final class Mutex {
      * undoes the attempt.
      */
     public CompletableFuture<Optional<Held>> tryLock() {
-        WaitQueue own = newQueue();
-        CompletableFuture<Optional<Held>> result = new CompletableFuture<>();
-        own.stopWaiting();
-        var unused = pending(
-                own,
-                own.contend(
-                        session,
-                        key,
-                        Bytes.EMPTY,
-                        place -> turn(own, place).thenApply(Optional::of),
-                        result,
-                        failure -> {
-                            if (Failures.isCancellation(failure)) {
-                                result.complete(Optional.empty());
-                            } else {
-                                result.completeExceptionally(failure);
-                            }
-                        }));
-        return result;
+        Acquisition<Optional<Held>> call =
+                track(Acquisition.optional(session.client(), Acquisition.NO_RETRY, this::acquire));
+        call.stopWaiting();
+        return call.start();
     }
 
     /**
@@ -106,51 +171,26 @@ public final class Mutex {
      */
     public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
         Objects.requireNonNull(timeout);
-        TimedWait<Held> wait = new TimedWait<>(session.client(), this::attempt, Failures::isUnavailable);
-        timed.add(wait);
-        var unused = wait.result.whenComplete((held, failure) -> timed.remove(wait));
-        return wait.start(timeout);
+        return track(Acquisition.optional(session.client(), Failures::isUnavailable, this::acquire))
+                .start(timeout);
     }
 
-    private CompletableFuture<?> attempt(TimedWait<Held> wait) {
-        WaitQueue own = newQueue();
-        wait.onExpiry(own::stopWaiting);
-        return pending(
-                own,
-                own.contend(
-                        session,
-                        key,
-                        Bytes.EMPTY,
-                        place -> turn(own, place).thenApply(Optional::of),
-                        wait.result,
-                        failure -> {
-                            if (!Failures.isCancellation(failure) && !Failures.isUnavailable(failure)) {
-                                wait.result.completeExceptionally(failure);
-                            }
-                        }));
+    private CompletableFuture<Held> acquire(Attempt attempt) {
+        return queue.acquire(attempt, session.claims.share(session.client(), key, Bytes.EMPTY))
+                .thenApply(Held::of);
     }
 
-    private WaitQueue newQueue() {
-        return new WaitQueue(session.client(), prefix);
+    private <R> Acquisition<R> track(Acquisition<R> call) {
+        pending.add(call);
+        var unused = call.result.whenComplete((value, failure) -> pending.remove(call));
+        return call.during(session);
     }
 
-    private CompletableFuture<Held> turn(WaitQueue own, WaitQueue.Place place) {
-        return own.awaitTurn(place).thenApply(reached -> new Held(key, place.revision(), session.client()));
-    }
-
-    private <T> CompletableFuture<T> pending(WaitQueue own, CompletableFuture<T> attempt) {
-        waiting.add(own);
-        var unused = attempt.whenComplete((value, failure) -> waiting.remove(own));
-        return attempt;
-    }
-
-    /** Releases the lock or leaves its queue. A pending {@link #lock} fails. */
+    /** Ends all of the session's acquisitions of this lock, held or pending. A pending {@link #lock} fails. */
     public CompletableFuture<Void> abandon() {
-        timed.forEach(TimedWait::expire);
-        // A put that is still in flight would follow the delete.
-        CompletableFuture<?>[] puts =
-                waiting.stream().map(WaitQueue::putSettled).toArray(CompletableFuture<?>[]::new);
-        waiting.forEach(WaitQueue::stopWaiting);
-        return KeyRemovals.deleteAfter(CompletableFuture.allOf(puts), session, key);
+        List<Acquisition<?>> calls = List.copyOf(pending);
+        CompletableFuture<Void> removed = session.claims.remove(key);
+        calls.forEach(Acquisition::giveUp);
+        return removed;
     }
 }

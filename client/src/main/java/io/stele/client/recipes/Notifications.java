@@ -1,23 +1,25 @@
 package io.stele.client.recipes;
 
-import io.stele.client.internal.Background;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Calls one recipe's listeners in order and one at a time, on a background thread, so they may block. */
 final class Notifications {
     private static final System.Logger LOG = System.getLogger(Notifications.class.getName());
 
+    private final Executor executor;
     private final String subject;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private volatile Thread caller;
 
-    Notifications(String subject) {
+    Notifications(Executor executor, String subject) {
+        this.executor = executor;
         this.subject = subject;
     }
 
     /** The result completes when the listener has returned or thrown. */
     synchronized CompletableFuture<Void> send(Runnable call) {
-        last = last.thenRunAsync(() -> run(call), Background.EXECUTOR);
+        last = last.thenRunAsync(() -> run(call), executor);
         return last;
     }
 

@@ -123,11 +123,20 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
     }
 
+    /** A candidate's key is created on one lease and then moved to its session's, which is no proclamation. */
+    private static boolean isMove(KeyValue before, KeyValue after) {
+        return before != null
+                && before.createRevision() == after.createRevision()
+                && before.key().equals(after.key())
+                && before.lease() != after.lease()
+                && before.value().equals(after.value());
+    }
+
     private void notifyListener() {
         KeyValue leader = candidates.isEmpty() ? null : candidates.firstEntry().getValue();
-        boolean isChange = leader != null && !leader.equals(seen);
+        boolean isChange = leader != null && !leader.equals(seen) && !isMove(seen, leader);
+        seen = leader == null ? seen : leader;
         if (isChange && !isClosed) {
-            seen = leader;
             try {
                 listener.accept(leader);
             } catch (RuntimeException e) {

@@ -76,7 +76,7 @@ public final class PrefixCache implements AutoCloseable {
         this.client = client;
         this.prefix = Bytes.of(prefix);
         this.listener = listener;
-        staleness = new Staleness("the cache of prefix " + prefix);
+        staleness = new Staleness(client.scheduler(), "the cache of prefix " + prefix);
         listOptions = list.withPrefix();
         this.options = options.withPrefix().withProgressNotify();
     }

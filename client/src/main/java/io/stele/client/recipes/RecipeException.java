@@ -16,7 +16,11 @@ public final class RecipeException extends RuntimeException {
         /** The barrier is already held. */
         HELD("barrier: already held"),
         /** The double barrier is full. */
-        TOO_MANY("too many clients");
+        TOO_MANY("too many clients"),
+        /** Every attempt of an {@link Stm} transaction conflicted with other writes. */
+        CONFLICT("stm: too many conflicts"),
+        /** The session left the lock or barrier, by another call, while this one was waiting. */
+        WITHDRAWN("withdrawn by another call of the session");
 
         private final String text;
 

@@ -2,10 +2,9 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.PutOptions;
 import io.stele.client.WatchOptions;
-import io.stele.client.internal.Background;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +21,7 @@ public final class Registration implements AutoCloseable {
 
     private final ClientView client;
     private final Bytes key;
-    private final SessionLoop loop;
+    private final ClaimLoop loop;
     private Bytes value;
 
     /** Completes when {@link #value} has been written. */
@@ -31,14 +30,15 @@ public final class Registration implements AutoCloseable {
     /** Completes when the key must be written again. */
     private CompletableFuture<Void> outdated = CompletableFuture.completedFuture(null);
 
-    /** The session that holds the key; null while the key may be missing. */
-    private volatile LeaseSession holder;
+    /** The claim on the key; null while the key may be missing. */
+    private volatile Claim holder;
 
     private Registration(ClientView client, Bytes key, Bytes value, Duration ttl) {
         this.client = client;
         this.key = key;
         this.value = Objects.requireNonNull(value);
-        loop = new SessionLoop(client, ttl, "the registration " + key, this::maintain);
+        long seconds = LeaseSession.seconds(ttl);
+        loop = new ClaimLoop(client, "the registration " + key, () -> request(seconds), this::maintain);
         var unused = loop.finished().thenRun(this::failPending);
     }
 
@@ -65,8 +65,8 @@ public final class Registration implements AutoCloseable {
 
     /** Whether the key is believed to exist now. */
     public boolean isRegistered() {
-        LeaseSession session = holder;
-        return session != null && session.isLive();
+        Claim claim = holder;
+        return claim != null && claim.isValid();
     }
 
     /** Replaces the value. Completes when it, or a later one, has been written. */
@@ -76,7 +76,7 @@ public final class Registration implements AutoCloseable {
         written = new CompletableFuture<>();
         var unused = written.handle(
                 (done, failure) -> failure == null ? earlier.complete(null) : earlier.completeExceptionally(failure));
-        Background.complete(outdated, null);
+        client.scheduler().complete(outdated, null);
         if (loop.finished().isDone()) {
             failPending();
         }
@@ -91,24 +91,30 @@ public final class Registration implements AutoCloseable {
     }
 
     private synchronized void failPending() {
-        Background.fail(
-                written,
-                client.isClosed()
-                        ? Failures.clientClosed()
-                        : new IllegalStateException("the registration " + key + " is closed"));
+        client.scheduler()
+                .fail(
+                        written,
+                        client.isClosed()
+                                ? Failures.clientClosed()
+                                : new IllegalStateException("the registration " + key + " is closed"));
     }
 
-    private CompletableFuture<?> maintain(LeaseSession session, CompletableFuture<String> end) {
-        write(session, end);
+    /** The key replaces that of an earlier process with the same name. */
+    private synchronized ClaimRequest request(long ttl) {
+        return ClaimRequest.when(client, ttl, key, value, List.of());
+    }
+
+    private CompletableFuture<?> maintain(Share share, CompletableFuture<String> end) {
+        write(share.claim, end, true);
         return end.thenRun(() -> {
             synchronized (this) {
                 holder = null;
-                Background.complete(outdated, null);
+                client.scheduler().complete(outdated, null);
             }
         });
     }
 
-    private void write(LeaseSession session, CompletableFuture<String> end) {
+    private void write(Claim claim, CompletableFuture<String> end, boolean isNew) {
         Bytes wanted;
         CompletableFuture<Void> done;
         CompletableFuture<Void> again = new CompletableFuture<>();
@@ -120,33 +126,33 @@ public final class Registration implements AutoCloseable {
             done = written;
             outdated = again;
         }
-        var unused = client.kv()
-                .put(key, wanted, PutOptions.DEFAULT.withLease(session.leaseId()))
-                .thenCompose(put -> {
+        CompletableFuture<Long> put = isNew && wanted.equals(claim.value())
+                ? CompletableFuture.completedFuture(claim.modRevision())
+                : claim.update(wanted);
+        var unused = put.thenCompose(revision -> {
                     synchronized (this) {
-                        holder = end.isDone() ? holder : session;
+                        holder = end.isDone() ? holder : claim;
                     }
-                    Background.complete(done, null);
-                    awaitChange(put.header().revision() + 1, again);
+                    client.scheduler().complete(done, null);
+                    awaitChange(revision + 1, again);
                     return again;
                 })
                 .whenCompleteAsync(
                         (due, failure) -> {
                             if (failure == null) {
-                                write(session, end);
-                            } else if (Failures.isTransient(failure)) { // the lease may still be alive
-                                Background.after(REWRITE_PAUSE_NS, () -> write(session, end));
+                                write(claim, end, false);
+                            } else if (Failures.isUnavailable(failure)) { // the lease may still be alive
+                                client.scheduler().after(REWRITE_PAUSE_NS, () -> write(claim, end, false));
                             } else {
-                                end.complete(
-                                        String.valueOf(Failures.cause(failure).getMessage()));
+                                end.complete(Failures.message(failure));
                             }
                         },
-                        Background.EXECUTOR);
+                        client.scheduler());
     }
 
     private void awaitChange(long revision, CompletableFuture<Void> again) {
-        CompletableFuture<Void> changed =
-                WaitQueue.awaitEvent(client, key, WatchOptions.DEFAULT.withStartRevision(revision));
+        CompletableFuture<Boolean> changed =
+                KeyEvents.first(client, key, WatchOptions.DEFAULT.withStartRevision(revision));
         var unusedEnd = again.whenComplete((due, failure) -> changed.cancel(false));
         var unused = changed.whenComplete((seen, failure) -> {
             if (failure != null) {
@@ -157,7 +163,7 @@ public final class Registration implements AutoCloseable {
                 holder = again.isDone() ? holder : null;
             }
             LOG.log(System.Logger.Level.INFO, "the registered key {0} may have changed; writing it again", key);
-            Background.after(REWRITE_PAUSE_NS, () -> again.complete(null));
+            client.scheduler().after(REWRITE_PAUSE_NS, () -> again.complete(null));
         });
     }
 }

@@ -3,6 +3,7 @@ package io.stele.client.recipes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Whether a cache is stale, and the listeners for that. Outages are numbered, so a late recovery ends no newer one. */
@@ -12,8 +13,8 @@ final class Staleness {
     private boolean isStale = true;
     private long outageCount;
 
-    Staleness(String subject) {
-        notifications = new Notifications(subject);
+    Staleness(Executor executor, String subject) {
+        notifications = new Notifications(executor, subject);
     }
 
     synchronized boolean isStale() {

@@ -7,6 +7,7 @@ import io.stele.client.DeleteOptions;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
+import io.stele.client.Scheduler;
 import io.stele.client.SteleException;
 import io.stele.client.TxnResult;
 import io.stele.transport.codec.CompareResult;
@@ -18,11 +19,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
  * Software transactional memory. A function's writes are buffered and committed in one transaction. On a conflict the
- * function runs again, so it should have no other side effects.
+ * function runs again after a random pause, so it should have no other side effects.
  */
 public final class Stm {
     /** The isolation level, as in etcd's STM. */
@@ -37,6 +39,12 @@ public final class Stm {
         READ_COMMITTED
     }
 
+    /** How often a function runs before {@link #run} gives up, unless the caller sets another limit. */
+    public static final int ATTEMPTS_DEFAULT = 1000;
+
+    private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PAUSE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final ClientView client;
     private final Isolation isolation;
     private final TreeMap<Bytes, KeyValue> read = new TreeMap<>();
@@ -50,9 +58,27 @@ public final class Stm {
         this.isolation = isolation;
     }
 
-    /** Runs the function on the calling thread until it commits, and returns its last result. */
+    /** Runs the function at most {@link #ATTEMPTS_DEFAULT} times. */
     public static <T> T run(ClientView client, Isolation isolation, Function<Stm, T> function) {
-        while (true) {
+        return run(client, isolation, ATTEMPTS_DEFAULT, function);
+    }
+
+    /**
+     * Runs the function on the calling thread until it commits, and returns its last result. The pause after a conflict
+     * is random, and its limit doubles from 1 to 100 ms.
+     *
+     * @throws RecipeException with {@link RecipeException.Reason#CONFLICT} if no attempt committed
+     */
+    public static <T> T run(ClientView client, Isolation isolation, int attemptsMax, Function<Stm, T> function) {
+        if (attemptsMax < 1) {
+            throw new IllegalArgumentException("attemptsMax must be at least 1, not " + attemptsMax);
+        }
+        for (int attempt = 0; attempt < attemptsMax; attempt++) {
+            if (attempt > 0) {
+                Scheduler scheduler = client.scheduler();
+                long ceilingNs = Math.min(PAUSE_MAX_NS, PAUSE_MIN_NS << Math.min(attempt - 1, 10));
+                scheduler.awaitUninterruptibly(scheduler.delay(scheduler.random(0, ceilingNs)));
+            }
             Stm stm = new Stm(client, isolation);
             try {
                 T result = function.apply(stm);
@@ -65,6 +91,9 @@ public final class Stm {
                 }
             }
         }
+        throw new RecipeException(
+                RecipeException.Reason.CONFLICT,
+                "each of " + attemptsMax + " attempts met a conflict; none was applied");
     }
 
     /** Runs the function with {@link Isolation#SERIALIZABLE_SNAPSHOT}. */

@@ -74,7 +74,8 @@ public final class LockCommands {
         }
         OutputFormat format = invocation.format();
         SteleClient client = invocation.client();
-        LeaseSession session = await(LeaseSession.open(client, invocation.number("ttl")));
+        LeaseSession session =
+                await(LeaseSession.open(client, invocation.number("ttl"))).singleUse();
         Release release = releaseOnSignal(session);
         try {
             GetResult key = acquire(
@@ -106,7 +107,7 @@ public final class LockCommands {
         if (listen) {
             return observe(invocation, format, election);
         }
-        LeaseSession session = await(LeaseSession.open(client, TTL_OF_ELECTION));
+        LeaseSession session = await(LeaseSession.open(client, TTL_OF_ELECTION)).singleUse();
         Release release = releaseOnSignal(session);
         try {
             GetResult key = acquire(

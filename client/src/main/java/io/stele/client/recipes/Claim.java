@@ -1,0 +1,455 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Bytes;
+import io.stele.client.ClientView;
+import io.stele.client.Compare;
+import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
+import io.stele.client.KeyValue;
+import io.stele.client.Op;
+import io.stele.client.PutOptions;
+import io.stele.client.TxnResult;
+import io.stele.transport.codec.CompareResult;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The ownership of one key, from its creation to its deletion. Every recipe that owns a key does it through a claim.
+ *
+ * <p>A request that has timed out may still be applied at any later time. So each write of a claim is fenced, by means
+ * that etcd has too:
+ *
+ * <pre>
+ *   write     is applied only if                         and is fenced by
+ *   create    the claim's own lease exists               revoking that lease, which nothing else uses
+ *   update    the key has the claim's create revision,   a later update, or the deletion
+ *             and the mod revision that the claim saw
+ *   delete    the key has the claim's create revision    the deletion
+ * </pre>
+ *
+ * <p>A key that belongs on a session's lease, or on none, is moved there by its first update. The own lease is then
+ * revoked. A claim watches its key and its lease, and is lost when either goes. Callers hold it through {@link Share}s.
+ */
+final class Claim {
+    private static final long REREAD_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    static final String RELEASED = "another call released the key";
+    private static final String DELETED = "the key was deleted";
+
+    /** The key or its lease has gone. A new claim may succeed. */
+    static final class LostException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        LostException(String why) {
+            super(why, null, false, false);
+        }
+    }
+
+    /** A session's key exists on another lease, as after its process died while placing it. */
+    static final class TakenException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        TakenException() {
+            super("the key is taken", null, false, false);
+        }
+    }
+
+    /** Completes when the key exists on its final lease, and fails if the claim ends first. */
+    final CompletableFuture<Void> placed = new CompletableFuture<>();
+
+    /** Completes when the claim is released, its key is gone, and none of its writes can be applied any more. */
+    final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    private final ClaimRequest request;
+    private final ClientView client;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final AtomicReference<CompletableFuture<?>> lastUpdate = new AtomicReference<>(placed);
+
+    private final AtomicBoolean isLeaseRevoked = new AtomicBoolean();
+
+    // Guarded by this:
+    private final Set<Share> shares = new LinkedHashSet<>();
+    private CompletableFuture<LeaseSession> grant;
+    private CompletableFuture<Boolean> released;
+    private List<Op> finalOps = List.of();
+    private boolean isClosed;
+    private String whyEnded;
+    private Throwable endCause;
+
+    // Written under the lock:
+    private volatile LeaseSession ownLease;
+    private volatile long revision;
+    private volatile boolean hasEnded;
+
+    private volatile Bytes key;
+    private volatile long modRevision;
+    private volatile Bytes value;
+    private volatile boolean isKeyGone;
+    private volatile boolean hasHadTurn;
+
+    Claim(ClaimRequest request) {
+        this.request = request;
+        client = request.client();
+    }
+
+    /** Starts a claim that has a single share. */
+    static Share start(ClaimRequest request) {
+        Claim claim = new Claim(request);
+        Share share = claim.share();
+        claim.place();
+        return share;
+    }
+
+    /** Returns a further share, or null if the claim has ended. */
+    synchronized Share share() {
+        if (hasEnded || isClosed) {
+            return null;
+        }
+        Share share = new Share(this);
+        shares.add(share);
+        return share;
+    }
+
+    ClientView client() {
+        return client;
+    }
+
+    Bytes key() {
+        return key;
+    }
+
+    /** The key's create revision: its identity, its place in a queue, and the fencing token. */
+    long revision() {
+        return revision;
+    }
+
+    long modRevision() {
+        return modRevision;
+    }
+
+    /** The key's value, or null while the outcome of an update is unknown. */
+    Bytes value() {
+        return value;
+    }
+
+    /** The lease that the key is on once it is placed; null for a key without one. */
+    LeaseSession lease() {
+        return request.isOnOwnLease() ? ownLease : request.session();
+    }
+
+    Compare isOwned() {
+        return Compare.createRevision(key, CompareResult.EQUAL, revision);
+    }
+
+    boolean isValid() {
+        return !hasEnded && lease().isLive();
+    }
+
+    /** Why the claim has ended, or the given text if it has not. */
+    synchronized String whyEnded(String otherwise) {
+        return hasEnded ? whyEnded : otherwise;
+    }
+
+    /** Whether the key has reached the front of its queue. */
+    boolean hasHadTurn() {
+        return hasHadTurn;
+    }
+
+    void onTurn() {
+        hasHadTurn = true;
+    }
+
+    // ---- placing the key
+
+    void place() {
+        var unused = request.after()
+                .thenCompose(now -> grantLease())
+                .thenCompose(this::create)
+                .thenCompose(created -> move())
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        watchKey(modRevision + 1);
+                        placed.complete(null);
+                    } else {
+                        fail(failure);
+                    }
+                });
+    }
+
+    private CompletableFuture<LeaseSession> grantLease() {
+        requireActive();
+        CompletableFuture<LeaseSession> granted = request.isOnOwnLease() && request.session() != null
+                ? CompletableFuture.completedFuture(request.session())
+                : LeaseSession.open(client, request.ttl());
+        synchronized (this) {
+            grant = granted;
+        }
+        if (hasEnded) {
+            granted.cancel(false);
+        }
+        return granted;
+    }
+
+    private void requireActive() {
+        if (hasEnded) {
+            throw new CancellationException();
+        }
+    }
+
+    private CompletableFuture<Void> create(LeaseSession lease) {
+        key = request.key().apply(lease.leaseId());
+        synchronized (this) {
+            ownLease = hasEnded ? null : lease;
+        }
+        if (ownLease == null) {
+            lease.close();
+            throw new CancellationException();
+        }
+        var unused = lease.lost().thenAccept(why -> {
+            if (request.isOnOwnLease() || !placed.isDone()) {
+                end(why, new LostException(why));
+            }
+        });
+        Op put = Op.put(key, request.value(), PutOptions.DEFAULT.withLease(lease.leaseId()));
+        Op.Txn txn = new Op.Txn(
+                request.conditions().apply(key),
+                List.of(put, Op.get(key, GetOptions.DEFAULT.withKeysOnly())),
+                List.of(Op.get(key)));
+        return commit(txn, false).thenAccept(this::onCreated);
+    }
+
+    /** A key that is already on the session's lease was left by an earlier user of that lease, and is inherited. */
+    private void onCreated(TxnResult result) {
+        KeyValue pair = lastPair(result);
+        LeaseSession session = request.session();
+        if (!result.succeeded() && (pair == null || session == null || pair.lease() != session.leaseId())) {
+            throw request.refusal().get();
+        }
+        modRevision = pair.modRevision();
+        value = request.value();
+        synchronized (this) {
+            requireActive();
+            revision = pair.createRevision();
+        }
+    }
+
+    private CompletableFuture<Void> move() {
+        return request.isOnOwnLease()
+                ? CompletableFuture.completedFuture(null)
+                : put(request.value()).thenRun(this::revokeOwnLease);
+    }
+
+    // ---- updating it
+
+    /** Replaces the value, after all earlier updates. Returns the revision, or fails with {@link LostException}. */
+    CompletableFuture<Long> update(Bytes newValue) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Long> written =
+                lastUpdate.getAndSet(done).handle((ok, failure) -> newValue).thenCompose(this::put);
+        var unused = written.whenComplete((at, failure) -> done.complete(null));
+        return written.copy();
+    }
+
+    private CompletableFuture<Long> put(Bytes newValue) {
+        if (hasEnded) {
+            throw endCause();
+        }
+        value = null;
+        Op.Txn txn = new Op.Txn(
+                List.of(isOwned(), Compare.modRevision(key, CompareResult.EQUAL, modRevision)),
+                List.of(Op.put(key, newValue, PutOptions.DEFAULT.withLease(lease() == null ? 0 : lease().leaseId()))),
+                List.of(Op.get(key, GetOptions.DEFAULT.withKeysOnly())));
+        return commit(txn, request.session() != null).thenCompose(result -> {
+            if (result.succeeded()) {
+                modRevision = result.header().revision();
+                value = newValue;
+                return CompletableFuture.completedFuture(modRevision);
+            }
+            KeyValue pair = lastPair(result);
+            if (!isOwn(pair)) {
+                throw onKeyGone();
+            }
+            modRevision = pair.modRevision();
+            return put(newValue);
+        });
+    }
+
+    private CompletableFuture<TxnResult> commit(Op.Txn txn, boolean isOnSession) {
+        return client.kv().commit(txn).exceptionallyCompose(failure -> {
+            if (!Failures.isLeaseGone(failure)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            throw isOnSession
+                    ? new RecipeException(RecipeException.Reason.SESSION_EXPIRED)
+                    : new LostException("lease expired or revoked");
+        });
+    }
+
+    private static KeyValue lastPair(TxnResult result) {
+        return ((GetResult) result.results().get(result.results().size() - 1)).first();
+    }
+
+    // ---- losing it
+
+    private boolean isOwn(KeyValue pair) {
+        return pair != null && pair.createRevision() == revision;
+    }
+
+    private void watchKey(long from) {
+        if (hasEnded || lease() == null) {
+            return;
+        }
+        CompletableFuture<Boolean> deleted = KeyEvents.deletion(client, key, from);
+        var unusedEnd = ended.thenRun(() -> deleted.cancel(false));
+        var unused = deleted.whenComplete((isCertain, failure) -> {
+            if (failure != null) {
+                fail(failure);
+            } else if (isCertain) {
+                var unusedLoss = onKeyGone();
+            } else {
+                rereadKey();
+            }
+        });
+    }
+
+    /** The revisions that the watch needed were compacted. */
+    private void rereadKey() {
+        var unused = client.kv().get(key, GetOptions.DEFAULT.withKeysOnly()).whenComplete((found, failure) -> {
+            if (failure == null && isOwn(found.first())) {
+                watchKey(found.header().revision() + 1);
+            } else if (failure == null) {
+                var unusedLoss = onKeyGone();
+            } else if (Failures.isUnavailable(failure) && !hasEnded) {
+                client.scheduler().after(REREAD_NS, this::rereadKey);
+            } else {
+                fail(failure);
+            }
+        });
+    }
+
+    /** The key could not be placed, or cannot be watched any more. */
+    private void fail(Throwable failure) {
+        end(Failures.message(failure), Failures.cause(failure));
+    }
+
+    /** Ends the claim and frees its lease, since there is no key left to protect. Returns the failure for waiters. */
+    RuntimeException onKeyGone() {
+        isKeyGone = true;
+        end(DELETED, new LostException(DELETED));
+        var unused = release();
+        return endCause();
+    }
+
+    private synchronized RuntimeException endCause() {
+        return endCause instanceof RecipeException e ? e : new LostException(whyEnded);
+    }
+
+    /** Tells the remaining shares that the claim is lost. The key stays until it is released or its lease expires. */
+    void end(String why, Throwable cause) {
+        List<Share> losers;
+        synchronized (this) {
+            if (hasEnded) {
+                return;
+            }
+            hasEnded = true;
+            whyEnded = why;
+            endCause = cause;
+            losers = List.copyOf(shares);
+        }
+        ended.complete(null);
+        client.scheduler().fail(placed, cause);
+        losers.forEach(share -> share.onLost(why, cause));
+    }
+
+    // ---- releasing it
+
+    /** Gives up a share, and with the last one the key. Returns whether the key still existed. */
+    CompletableFuture<Boolean> release(Share share, boolean endsAll, List<Op> ops) {
+        synchronized (this) {
+            shares.remove(share);
+            if (!shares.isEmpty() && !endsAll && released == null) {
+                return CompletableFuture.completedFuture(!hasEnded);
+            }
+            if (isClosed && !ops.isEmpty() && finalOps.isEmpty()) { // the key was given up without them
+                return CompletableFuture.completedFuture(false);
+            }
+            finalOps = isClosed ? finalOps : ops;
+            isClosed = true;
+        }
+        return release();
+    }
+
+    /**
+     * Deletes the key, and fences the claim's writes. The result is that of the first request. If that fails, the claim
+     * repeats it in the background.
+     */
+    CompletableFuture<Boolean> release() {
+        end(RELEASED, new LostException(RELEASED));
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> earlier;
+        CompletableFuture<LeaseSession> granted;
+        synchronized (this) {
+            earlier = released;
+            released = earlier == null ? result : earlier;
+            granted = grant;
+        }
+        if (earlier != null) {
+            return earlier.isCompletedExceptionally() && revision != 0 ? delete() : earlier.copy();
+        }
+        client.beforeClose(() -> {}, over);
+        if (granted != null) {
+            granted.cancel(false);
+        }
+        LeaseSession lease = ownLease;
+        Cleanup<?> removal;
+        if (lease == null) {
+            removal = Cleanup.done(client, null);
+        } else if (revision == 0) { // the creation was not answered, and the revocation undoes or rejects it
+            isLeaseRevoked.set(true);
+            removal = lease.revocation();
+        } else {
+            lease.stopRenewing();
+            removal = new Cleanup<>(client, this::delete, this::mayRetry);
+        }
+        var unusedOver = CompletableFuture.allOf(request.after(), removal.over).thenRun(() -> {
+            revokeOwnLease();
+            over.complete(null);
+        });
+        var unused = removal.first.whenComplete(
+                (existed, failure) -> Failures.settle(result, Boolean.TRUE.equals(existed), failure));
+        return result.copy();
+    }
+
+    private void revokeOwnLease() {
+        if (ownLease != null && isLeaseRevoked.compareAndSet(false, true)) {
+            ownLease.close();
+        }
+    }
+
+    /** A key that stayed on a live session would block its queue for as long as that lives. */
+    private boolean mayRetry(Throwable failure) {
+        return Failures.isUnavailable(failure)
+                || (request.session() != null && request.session().isLive());
+    }
+
+    private CompletableFuture<Boolean> delete() {
+        if (isKeyGone || ownLease.isOfOldCluster()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        List<Compare> compares = new ArrayList<>(List.of(isOwned()));
+        if (request.isOnOwnLease()) { // another process may have replaced the key, which keeps its create revision
+            compares.add(Compare.lease(key, CompareResult.EQUAL, ownLease.leaseId()));
+        }
+        List<Op> ops = new ArrayList<>(List.of(Op.delete(key)));
+        synchronized (this) {
+            ops.addAll(finalOps);
+        }
+        return client.kv().commit(new Op.Txn(compares, ops, List.of())).thenApply(TxnResult::succeeded);
+    }
+}

@@ -1,0 +1,155 @@
+package io.stele.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.client.BlockingClient;
+import io.stele.client.Bytes;
+import io.stele.client.GetOptions;
+import io.stele.client.SteleClient;
+import io.stele.client.recipes.LeaseSession;
+import io.stele.client.recipes.Mutex;
+import io.stele.client.recipes.ReadWriteLock;
+import io.stele.client.recipes.RecipeException;
+import io.stele.client.recipes.Stm;
+import io.stele.client.recipes.WorkQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The rules of the recipes that concern one call, or what an earlier user has left. */
+@Timeout(120)
+@ExtendWith(SteleExtension.class)
+final class RecipeRulesTest {
+    private static final Duration LONG = Duration.ofMinutes(10);
+
+    private static LeaseSession session(SteleClient client) {
+        return LeaseSession.open(client, LONG.toSeconds()).join();
+    }
+
+    @Test
+    void shouldKeepALockUntilEachCallOfTheSessionHasUnlocked(SteleClient client) {
+        LeaseSession session = session(client);
+        Mutex rival = new Mutex(session(client), "shared");
+        Mutex.Held first = new Mutex(session, "shared").lock().join();
+        Mutex.Held second = new Mutex(session, "shared").lock().join();
+        assertEquals(new Mutex.Held(first.key(), first.revision(), client), second);
+        first.unlock().join();
+        first.unlock().join();
+        assertTrue(second.isValid());
+        assertEquals(Optional.empty(), rival.tryLock().join());
+        second.unlock().join();
+        assertTrue(rival.tryLock().join().isPresent());
+    }
+
+    @Test
+    void shouldTakeOverTheLocksOfAResumedLease(SteleClient client) {
+        LeaseSession old = session(client);
+        Mutex.Held held = new Mutex(old, "resumed").lock().join();
+        Mutex.Held unwanted = new Mutex(old, "unwanted").lock().join();
+        assertEquals(old.leaseId(), client.blocking().get(held.key()).first().lease());
+        old.orphan();
+        LeaseSession resumed = LeaseSession.on(client, old.leaseId());
+        assertEquals(held, new Mutex(resumed, "resumed").lock().join());
+        new Mutex(resumed, "unwanted").abandon().join();
+        assertEquals(0, client.blocking().get(unwanted.key()).count());
+    }
+
+    @Test
+    void shouldDowngradeAheadOfAWaitingWriterAndRefuseToUpgradeBehindIt(SteleClient client) {
+        ReadWriteLock lock = new ReadWriteLock(session(client), "rw");
+        Mutex.Held write = lock.writeLock().join();
+        Mutex.Held read = lock.readLock().join();
+        write.unlock().join();
+        new ReadWriteLock(session(client), "rw").readLock().join().unlock().join();
+        write = lock.writeLock().join();
+        read.unlock().join();
+
+        CompletableFuture<Mutex.Held> rival = queueWriter(client);
+        read = lock.readLock().join();
+        write.unlock().join();
+        assertTrue(client.kv().txn().when(read.isStillHeld()).commit().join().succeeded());
+        assertFalse(rival.isDone());
+        read.unlock().join();
+        rival.join().unlock().join();
+
+        read = lock.readLock().join();
+        rival = queueWriter(client);
+        assertEquals(
+                RecipeException.Reason.LOCKED,
+                assertThrows(RecipeException.class, () -> BlockingClient.await(lock.writeLock()))
+                        .reason());
+        read.unlock().join();
+        rival.join();
+    }
+
+    private static CompletableFuture<Mutex.Held> queueWriter(SteleClient client) {
+        CompletableFuture<Mutex.Held> writer = new ReadWriteLock(session(client), "rw").writeLock();
+        while (client.blocking()
+                        .get(Bytes.of("rw/"), GetOptions.DEFAULT.withPrefix())
+                        .count()
+                < 2) {
+            Thread.onSpinWait();
+        }
+        return writer;
+    }
+
+    @Test
+    void shouldDeliverTheItemsOfOlderReleasesInOrderOfAge(SteleClient client) {
+        WorkQueue queue = new WorkQueue(client, "mixed");
+        client.blocking().put("mixed/00000/ff", "1");
+        queue.put(Bytes.of("2")).join();
+        client.blocking().put("mixed/00000/a", "3");
+        CompletableFuture.allOf(queue.put(Bytes.of("4")), queue.put(Bytes.of("5")))
+                .join();
+        WorkQueue.Reservation first = queue.reserve(LONG).join();
+        List<String> items = new ArrayList<>(List.of(first.item().utf8()));
+        for (int i = 0; i < 4; i++) {
+            items.add(queue.take().join().utf8());
+        }
+        assertEquals(List.of("1", "2", "3", "4", "5"), items);
+    }
+
+    @Test
+    void shouldReturnTheItemOfAWorkerThatLostItsLease(SteleClient client) {
+        WorkQueue queue = new WorkQueue(client, "jobs");
+        queue.put(Bytes.of("job")).join();
+        WorkQueue.Reservation crashed = queue.reserve(LONG).join();
+        CompletableFuture<WorkQueue.Reservation> next = queue.reserve(LONG);
+        Bytes marker = crashed.isStillReserved().key();
+        client.blocking().revoke(client.blocking().get(marker).first().lease());
+        assertEquals(Bytes.of("job"), next.join().item());
+        assertFalse(crashed.acknowledge().join());
+        next.join().release().join();
+        assertFalse(next.join().acknowledge().join());
+        assertTrue(queue.reserve(LONG).join().acknowledge().join());
+        assertEquals(
+                0,
+                client.blocking()
+                        .get(Bytes.of("jobs/"), GetOptions.DEFAULT.withPrefix())
+                        .count());
+    }
+
+    @Test
+    void shouldGiveUpATransactionThatAlwaysConflicts(SteleClient client) {
+        Bytes key = Bytes.of("contended");
+        AtomicInteger runs = new AtomicInteger();
+        RecipeException failure = assertThrows(
+                RecipeException.class,
+                () -> Stm.run(client, Stm.Isolation.SERIALIZABLE, 5, stm -> {
+                    stm.put(Bytes.of("copy"), Bytes.of(String.valueOf(stm.get(key))));
+                    return client.blocking().put("contended", "run " + runs.incrementAndGet());
+                }));
+        assertEquals(RecipeException.Reason.CONFLICT, failure.reason());
+        assertEquals(5, runs.get());
+        assertEquals(Optional.empty(), client.blocking().value("copy"));
+    }
+}
