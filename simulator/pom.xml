@@ -44,6 +44,11 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-client</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
 </project>

@@ -1,0 +1,17 @@
+package io.stele.client;
+
+import io.stele.client.internal.Network;
+import java.util.function.Supplier;
+
+/** Reaches the settings that put a client on a simulation's clock and network. */
+public final class SimulatedContext {
+    private SimulatedContext() {}
+
+    public static ClientContext on(Scheduler scheduler, Supplier<Network> networks) {
+        ClientContext context = new ClientContext().connectLazily(true).directCallbacks(true);
+        context.scheduler = scheduler;
+        context.threads = scheduler;
+        context.networks = networks;
+        return context;
+    }
+}

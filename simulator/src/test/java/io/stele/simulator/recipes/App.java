@@ -1,0 +1,135 @@
+package io.stele.simulator.recipes;
+
+import static io.stele.simulator.recipes.Events.MS;
+import static io.stele.simulator.recipes.Events.SECOND;
+
+import io.stele.client.SteleClient;
+import io.stele.client.SteleException;
+import io.stele.client.recipes.LeaseSession;
+import io.stele.client.recipes.RecipeException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** An application: several threads that use one client and share one session. */
+final class App {
+    /** How late a timed call may return: its grace period, or its minimum time, and the start of a thread. */
+    private static final long GRACE_NS = 260 * MS;
+
+    private static final long BOUND_MIN_NS = 1010 * MS;
+
+    final Events events;
+    final Store store;
+    final SimProcess process;
+    final SteleClient client;
+    final Duration ttl;
+    boolean isStopping;
+    int threadCount;
+    private CompletableFuture<LeaseSession> session;
+
+    App(Events events, Store store, SimProcess process) {
+        this.events = events;
+        this.store = store;
+        this.process = process;
+        client = process.client;
+        ttl = Duration.ofSeconds(events.oneIn(3) ? 2 : 6);
+    }
+
+    /** Starts a thread that repeats the step until the application stops. */
+    void repeat(Supplier<CompletableFuture<?>> step) {
+        threadCount++;
+        next(step);
+    }
+
+    private void next(Supplier<CompletableFuture<?>> step) {
+        process.after(events.duration(SECOND) + 20 * MS, () -> {
+            if (isStopping) {
+                threadCount--;
+            } else {
+                var unused = step.get().whenComplete((done, failure) -> {
+                    checkFailure(failure);
+                    next(step);
+                });
+            }
+        });
+    }
+
+    void checkFailure(Throwable failure) {
+        Throwable cause = cause(failure);
+        events.log(() -> process + " has ended a step: " + cause);
+        events.check(
+                cause == null
+                        || cause instanceof SteleException
+                        || cause instanceof RecipeException
+                        || cause instanceof CancellationException,
+                "failure",
+                () -> "a call failed with " + cause + " at " + cause.getStackTrace()[0]);
+    }
+
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException ? cause(failure.getCause()) : failure;
+    }
+
+    /** The session if it is open and live, or null. */
+    LeaseSession liveSession() {
+        boolean isOpen = session != null && session.isDone() && !session.isCompletedExceptionally();
+        return isOpen && session.join().isLive() ? session.join() : null;
+    }
+
+    /** Runs a step on the session, and opens a new one if the last has ended. */
+    <T> CompletableFuture<T> onSession(Function<LeaseSession, CompletableFuture<T>> step) {
+        if (session == null || (session.isDone() && liveSession() == null)) {
+            closeSession();
+            session = LeaseSession.open(client, ttl.toSeconds());
+        }
+        return session.thenCompose(open -> step.apply(open).whenComplete((done, failure) -> {
+            boolean isExpired =
+                    cause(failure) instanceof RecipeException e && e.reason() == RecipeException.Reason.SESSION_EXPIRED;
+            events.check(
+                    !isExpired
+                            || !open.isLive()
+                            || !store.isUp()
+                            || !store.leases().contains(open.leaseId()),
+                    "session",
+                    () -> "a call reported the expiry of a live session");
+        }));
+    }
+
+    void closeSession() {
+        if (session != null && !session.cancel(false) && !session.isCompletedExceptionally()) {
+            session.join().close();
+        }
+    }
+
+    /** Cancels one call in four, at any point. */
+    <T> CompletableFuture<T> impatient(CompletableFuture<T> call) {
+        if (events.oneIn(4)) {
+            process.after(events.duration(200 * process.latencyNs), () -> call.cancel(false));
+        }
+        return call;
+    }
+
+    /** Makes a call with a timeout, and checks that it returns in time. */
+    <T> CompletableFuture<Optional<T>> timed(Function<Duration, CompletableFuture<Optional<T>>> call) {
+        long timeoutNs = events.duration(2 * SECOND);
+        long startNs = events.now();
+        CompletableFuture<Optional<T>> result = impatient(call.apply(Duration.ofNanos(timeoutNs)));
+        events.after(
+                Math.max(BOUND_MIN_NS, timeoutNs + GRACE_NS),
+                () -> events.check(
+                        result.isDone() || process.isDead || process.pausedNs > startNs,
+                        "timeout",
+                        () -> "a call with a timeout of " + timeoutNs / MS + " ms has not returned"));
+        return result;
+    }
+
+    /** Goes on with what an optional result holds, if anything. */
+    static <T> CompletableFuture<Void> ifPresent(
+            CompletableFuture<Optional<T>> call, Function<T, CompletableFuture<Void>> use) {
+        return call.thenCompose(result -> result.map(use).orElse(CompletableFuture.completedFuture(null)));
+    }
+}

@@ -1,0 +1,216 @@
+package io.stele.simulator.recipes;
+
+import static io.stele.simulator.recipes.Events.MS;
+
+import io.stele.client.Scheduler;
+import io.stele.client.SimulatedContext;
+import io.stele.client.SteleClient;
+import io.stele.client.internal.Network;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** An application's process with one real client. It can be paused, cut off and killed. */
+final class SimProcess implements Scheduler {
+    final SteleClient client;
+    final long latencyNs;
+
+    /** Whether the cluster deduplicates the client's writes. If not, the recipes have only what etcd offers. */
+    final boolean isExactlyOnce;
+
+    /** One request in this many meets a fault; 0 for none. */
+    int faultPeriod;
+
+    /** The end of the last pause, and of the last fault of any kind. */
+    long pausedNs;
+
+    long disturbedNs;
+    boolean isDead;
+    boolean isInterrupted;
+
+    private final Events events;
+    private final Store store;
+    private final String name;
+    private final List<Loop> loops = new ArrayList<>();
+    private long cutOffNs;
+    private int timerCount;
+    private boolean isEnteringClose;
+
+    SimProcess(Events events, Store store, String name, int faultPeriod) {
+        this.events = events;
+        this.store = store;
+        this.name = name;
+        this.faultPeriod = faultPeriod;
+        latencyNs = events.oneIn(4) ? 15 * MS : MS;
+        isExactlyOnce = events.oneIn(2);
+        var context = SimulatedContext.on(this, this::newLoop)
+                .endpoints(events.oneIn(3) ? "127.0.0.1:2379,127.0.0.2:2379" : "127.0.0.1:2379")
+                .requestTimeout(Duration.ofMillis(events.oneIn(3) ? 2000 : 400))
+                .inFlightMax(events.oneIn(8) ? 4 : 32);
+        client = SteleClient.connect(isExactlyOnce ? context : context.exactlyOnce(false));
+    }
+
+    private Loop newLoop() {
+        Loop loop = new Loop();
+        loops.add(loop);
+        return loop;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+
+    /** Closes the client as an application's thread does, which waits for the recipes. */
+    void closeClient() {
+        isEnteringClose = true;
+        client.close();
+        isEnteringClose = false;
+    }
+
+    // ---- faults
+
+    boolean drawsFault() {
+        return faultPeriod > 0 && events.oneIn(faultPeriod);
+    }
+
+    void disturbUntil(long endNs) {
+        disturbedNs = Math.max(disturbedNs, endNs);
+    }
+
+    void pause(long durationNs) {
+        pausedNs = Math.max(pausedNs, events.now() + durationNs);
+        disturbUntil(pausedNs);
+    }
+
+    void cutOff(long durationNs) {
+        cutOffNs = Math.max(cutOffNs, events.now() + durationNs);
+        disturbUntil(cutOffNs);
+        loops.forEach(loop -> loop.wires.forEach(Wire::reset));
+    }
+
+    boolean isCutOff() {
+        return events.now() < cutOffNs;
+    }
+
+    void kill() {
+        isDead = true;
+        loops.forEach(loop -> loop.wires.forEach(Wire::cut));
+    }
+
+    /** What would keep a thread of the client alive. */
+    int threadCount() {
+        return timerCount + (int) loops.stream().filter(loop -> !loop.isClosed).count();
+    }
+
+    // ---- threads
+
+    /** Runs a task of this process at a time, or when its pause ends. */
+    private void at(long atNs, Runnable task) {
+        events.at(atNs, () -> {
+            if (events.now() < pausedNs) {
+                at(pausedNs + events.random.nextLong(MS), task);
+            } else if (!isDead) {
+                task.run();
+            }
+        });
+    }
+
+    @Override
+    public long nanoTime() {
+        return events.now();
+    }
+
+    @Override
+    public long random(long origin, long bound) {
+        return events.random.nextLong(origin, bound);
+    }
+
+    /** A background thread may start late enough for several round trips to pass. */
+    @Override
+    public void execute(Runnable task) {
+        at(events.now() + events.duration(8 * MS), task);
+    }
+
+    @Override
+    public Runnable schedule(Runnable task, long delayNs) {
+        CompletableFuture<Boolean> isDue = new CompletableFuture<>();
+        timerCount++;
+        var unused = isDue.thenRun(() -> timerCount--);
+        at(events.now() + Math.max(0, delayNs), () -> {
+            if (isDue.complete(true)) {
+                task.run();
+            }
+        });
+        return () -> isDue.complete(false);
+    }
+
+    @Override
+    public void park(long durationNs) {
+        isEnteringClose = false;
+        events.runUntil(() -> false, Math.max(durationNs, MS));
+    }
+
+    @Override
+    public void await(CompletableFuture<?> future) throws InterruptedException {
+        events.runUntil(() -> future.isDone() || isInterrupted);
+        if (isInterrupted) {
+            isInterrupted = false;
+            throw new InterruptedException();
+        }
+    }
+
+    @Override
+    public void awaitUninterruptibly(CompletableFuture<?> future) {
+        events.runUntil(future::isDone);
+    }
+
+    /** One network thread. */
+    final class Loop implements Network {
+        final List<Wire> wires = new ArrayList<>();
+        private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        private boolean isClosed;
+
+        @Override
+        public void open(String host, int port, boolean isTls, Receiver receiver) {
+            wires.add(new Wire(events, store, SimProcess.this, this, receiver));
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            if (!isClosed) {
+                tasks.add(task);
+                at(events.now(), this::runNext);
+            }
+        }
+
+        private void runNext() {
+            Runnable task = tasks.poll();
+            if (task != null) {
+                task.run();
+            }
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayNs) {
+            events.after(delayNs, () -> execute(task));
+        }
+
+        /** Back pressure must not block the simulation's only thread, so that counts as a network thread. */
+        @Override
+        public boolean inNetworkThread() {
+            return !isEnteringClose;
+        }
+
+        @Override
+        public void close() {
+            while (!tasks.isEmpty()) {
+                runNext();
+            }
+            isClosed = true;
+            List.copyOf(wires).forEach(Wire::close);
+        }
+    }
+}

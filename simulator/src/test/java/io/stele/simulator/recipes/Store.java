@@ -1,0 +1,230 @@
+package io.stele.simulator.recipes;
+
+import static io.stele.simulator.recipes.Events.MS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.index.HeapKeyIndex;
+import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.record.RevisionView;
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.node.Node;
+import io.stele.server.node.NodeContext;
+import io.stele.server.node.agent.Wakeable;
+import io.stele.server.watch.WatchLimits;
+import io.stele.simulator.NodeLogs;
+import io.stele.simulator.NodeSettings;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.client.sim.SimClientLink;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A real node on a simulated disk, and a copy of its keys that follows each change at the moment it is applied. */
+final class Store implements ChangeListener {
+    private static final long TICK_NS = 200 * MS;
+    private static final int QUIET_CYCLES = 1;
+
+    /** A key's state after a put, or before a deletion. */
+    record Pair(String key, String value, long createRevision, long lease) {}
+
+    /** Receives each change. The store's keys already show it. */
+    interface Observer {
+        default void onPut(Pair pair) {}
+
+        default void onDelete(Pair pair, boolean isByOperator) {}
+
+        /** The store went back to a backup. The pairs are those that it had until now. */
+        default void onRestore(List<Pair> before) {}
+    }
+
+    private record Backup(SimDisk disk, TreeMap<String, Pair> keys, long revision) {}
+
+    final List<Observer> observers = new ArrayList<>();
+    final List<Wire> wires = new ArrayList<>();
+    TreeMap<String, Pair> keys = new TreeMap<>();
+    long clusterId = 1;
+
+    /** When the node was last down. */
+    long downNs;
+
+    private final Events events;
+    private SimDisk disk = new SimDisk();
+    private Backup backup;
+    private Node node;
+    private SimClientLink link;
+    private long revision = 1;
+    private int bootCount;
+    private boolean isOperating;
+
+    Store(Events events) {
+        this.events = events;
+        NodeLogs.silence();
+        boot();
+        tick();
+    }
+
+    boolean isUp() {
+        return node != null;
+    }
+
+    SimClient connect() {
+        return link.connect();
+    }
+
+    private void boot() {
+        NodeSettings settings = new NodeSettings();
+        settings.segmentBytes = 32 * 1024;
+        settings.checkpointBytes = 1024 * 1024;
+        settings.allowsInlineFsync = true;
+        link = new SimClientLink(1024, 1024 * 1024);
+        node = Node.open(settings.tune(new NodeContext())
+                .config(NodeSettings.config("sim", ClusterConfig.alone("sim", "simulation"), 200, 1200))
+                .watchLimits(new WatchLimits().logBytes(64 * 1024).logRevisionsMax(256))
+                .files(disk.mount())
+                .index(HeapKeyIndex::new)
+                .clients(identity -> link)
+                .clock(events::now)
+                .seed(++bootCount));
+        node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
+        node.nodeAgent().onStart();
+        downNs = events.now();
+        work();
+    }
+
+    private void tick() {
+        work();
+        events.after(TICK_NS, this::tick);
+    }
+
+    /** Runs the node until it is idle, and hands its replies to the wires. */
+    void work() {
+        if (node == null) {
+            return;
+        }
+        for (int quiet = 0; quiet < QUIET_CYCLES; ) {
+            int work = node.nodeAgent().doWork() + node.syncAgent().doWork();
+            if (work == 0) {
+                work = node.spaceAgent().doWork()
+                        + node.writerAgent().doWork()
+                        + node.checkpointAgent().doWork();
+            }
+            quiet = work == 0 ? quiet + 1 : 0;
+            if (node.machine().revision() > revision) {
+                node.machine().reads().history().read(revision + 1, 0, Integer.MAX_VALUE, this);
+            }
+        }
+        wires.removeIf(Wire::collectReplies);
+    }
+
+    @Override
+    public boolean onChange(long main, int sub, RevisionView change) {
+        String key = text(change.buffer(), change.keyOffset(), change.keyLength());
+        if (change.isTombstone()) {
+            Pair before = keys.remove(key);
+            events.log(() -> "store deletes " + before + (isOperating ? " for the operator" : ""));
+            List.copyOf(observers).forEach(observer -> observer.onDelete(before, isOperating));
+        } else {
+            String value = text(change.valueBuffer(), change.valueOffset(), change.valueLength());
+            Pair pair = new Pair(key, value, change.createRevision(), change.lease());
+            keys.put(key, pair);
+            events.log(() -> "store puts " + pair);
+            List.copyOf(observers).forEach(observer -> observer.onPut(pair));
+        }
+        return true;
+    }
+
+    @Override
+    public void onRevision(long main) {
+        revision = main;
+    }
+
+    private static String text(DirectBuffer buffer, int offset, int length) {
+        return buffer.getStringWithoutLengthUtf8(offset, length);
+    }
+
+    List<Pair> under(String prefix) {
+        return List.copyOf(keys.subMap(prefix, prefix + Character.MAX_VALUE).values());
+    }
+
+    boolean has(String key, long createRevision) {
+        Pair pair = keys.get(key);
+        return pair != null && pair.createRevision == createRevision;
+    }
+
+    Set<Long> leases() {
+        Set<Long> ids = new TreeSet<>();
+        node.machine().leases().forEach(lease -> ids.add(lease.leaseId));
+        return ids;
+    }
+
+    long leasesGranted() {
+        return node.machine().counts().leasesGranted;
+    }
+
+    long watchCount() {
+        return wires.stream().mapToLong(Wire::watchCount).sum();
+    }
+
+    // ---- the operator
+
+    void delete(Pair pair) {
+        operate(request -> request.delete(pair.key.getBytes(UTF_8), new byte[0], false));
+    }
+
+    void revoke(long leaseId) {
+        operate(request -> request.leaseRevoke(leaseId));
+    }
+
+    void compact() {
+        operate(request -> request.compact(revision, false));
+    }
+
+    private void operate(Consumer<RequestWriter> command) {
+        work(); // what is due is not the operator's doing
+        RequestWriter request = new RequestWriter();
+        command.accept(request);
+        byte[] frame = request.take(1);
+        SimClient operator = link.connect();
+        operator.send(new UnsafeBuffer(frame), 0, frame.length);
+        isOperating = true;
+        work();
+        isOperating = false;
+        operator.cut();
+    }
+
+    void backUp() {
+        backup = new Backup(disk.copy(), new TreeMap<>(keys), revision);
+    }
+
+    /** To its clients a restart is a failover: connections break, the term rises, and each lease gets its TTL anew. */
+    void failOver(long outageNs) {
+        stop();
+        events.after(outageNs, this::boot);
+    }
+
+    void restore(long outageNs) {
+        stop();
+        List<Pair> before = List.copyOf(keys.values());
+        disk = backup.disk.copy();
+        keys = new TreeMap<>(backup.keys);
+        revision = backup.revision;
+        clusterId++;
+        List.copyOf(observers).forEach(observer -> observer.onRestore(before));
+        events.after(outageNs, this::boot);
+    }
+
+    private void stop() {
+        events.log(() -> "store stops");
+        node = null;
+        disk.kill();
+        wires.forEach(Wire::onServerGone);
+        wires.clear();
+    }
+}

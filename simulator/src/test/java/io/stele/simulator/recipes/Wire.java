@@ -1,0 +1,182 @@
+package io.stele.simulator.recipes;
+
+import static io.stele.simulator.recipes.Events.MS;
+
+import io.stele.client.internal.Network;
+import io.stele.transport.MessageTable;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.PingRequestDecoder;
+import io.stele.transport.codec.WatchCanceledReplyDecoder;
+import io.stele.transport.codec.WatchCreatedReplyDecoder;
+import java.util.HashSet;
+import java.util.Set;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * One connection. As with TCP, each direction keeps its order, and what a client has sent may still arrive after it has
+ * closed the connection. So requests overtake each other across connections.
+ */
+final class Wire implements Network.Link {
+    private static final long STALL_NS_MAX = 3000 * MS;
+
+    private final Events events;
+    private final Store store;
+    private final SimProcess process;
+    private final SimProcess.Loop loop;
+    private final Network.Receiver receiver;
+    private final Set<Long> watchIds = new HashSet<>();
+    private SimClient server;
+
+    /** When the last frame of each direction arrives. */
+    private long requestNs;
+
+    private long replyNs;
+    private boolean isClosed;
+
+    Wire(Events events, Store store, SimProcess process, SimProcess.Loop loop, Network.Receiver receiver) {
+        this.events = events;
+        this.store = store;
+        this.process = process;
+        this.loop = loop;
+        this.receiver = receiver;
+        events.after(latency(), this::accept);
+    }
+
+    private long latency() {
+        return process.latencyNs + events.random.nextLong(process.latencyNs);
+    }
+
+    private void accept() {
+        if (isClosed || !store.isUp() || process.isCutOff()) {
+            toClient(() -> end("connection refused"));
+            return;
+        }
+        server = store.connect();
+        store.wires.add(this);
+        Network.Server identity =
+                new Network.Server(store.clusterId, 1, "sim", "0.5.0", MessageHeaderDecoder.SCHEMA_VERSION, 1 << 20);
+        toClient(() -> receiver.onOpen(this, identity));
+    }
+
+    @Override
+    public void send(byte[] frame) {
+        UnsafeBuffer buffer = new UnsafeBuffer(frame);
+        int templateId = RequestFrame.templateId(buffer, 0);
+        if (templateId == PingRequestDecoder.TEMPLATE_ID) {
+            return; // the transport would answer it, and the watches' progress replies show life too
+        }
+        requestNs = Math.max(requestNs, events.now() + latency());
+        boolean isDropped = process.drawsFault() && injectFault();
+        events.log(() -> process + " sends " + MessageTable.name(templateId) + ", due at " + requestNs / 1000);
+        if (!isDropped) {
+            events.at(requestNs, () -> {
+                if (server != null && server.send(buffer, 0, frame.length)) {
+                    store.work();
+                }
+            });
+        }
+    }
+
+    /** Returns whether the request is dropped. */
+    private boolean injectFault() {
+        long stallNs = events.random.nextLong(STALL_NS_MAX);
+        int kind = events.random.nextInt(5);
+        events.log(() -> process + " meets fault " + kind);
+        if (kind == 0 || kind == 1) {
+            requestNs += stallNs;
+        } else if (kind == 2) {
+            replyNs = Math.max(replyNs, events.now() + stallNs);
+        }
+        process.disturbUntil(Math.max(requestNs, replyNs));
+        if (kind == 1 || kind == 3) { // the request arrives, late or not, but its sender is gone
+            reset();
+        } else if (kind == 4) {
+            events.at(requestNs, this::cut);
+            reset();
+        }
+        return kind == 4;
+    }
+
+    /** Breaks the connection at the client's end. */
+    void reset() {
+        loop.execute(() -> end("connection reset"));
+    }
+
+    /** Returns true once the server's end is closed. */
+    boolean collectReplies() {
+        if (server == null) {
+            return true;
+        }
+        for (byte[] frame = server.receive(); frame != null; frame = server.receive()) {
+            UnsafeBuffer reply = new UnsafeBuffer(frame);
+            countWatches(reply);
+            toClient(() -> receiver.onReply(reply, 0, reply.capacity()));
+        }
+        if (server.isClosed()) {
+            onServerGone();
+        }
+        return server == null;
+    }
+
+    private void countWatches(UnsafeBuffer reply) {
+        int templateId = RequestFrame.templateId(reply, 0);
+        if (templateId == WatchCreatedReplyDecoder.TEMPLATE_ID) {
+            watchIds.add(new WatchCreatedReplyDecoder()
+                    .wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder())
+                    .watchId());
+        } else if (templateId == WatchCanceledReplyDecoder.TEMPLATE_ID) {
+            watchIds.remove(new WatchCanceledReplyDecoder()
+                    .wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder())
+                    .watchId());
+        }
+    }
+
+    /** The watches that the node has for this connection. */
+    int watchCount() {
+        return server == null ? 0 : watchIds.size();
+    }
+
+    void onServerGone() {
+        server = null;
+        toClient(() -> end("connection closed by the server"));
+    }
+
+    private void toClient(Runnable delivery) {
+        replyNs = Math.max(replyNs, events.now() + latency());
+        events.at(
+                replyNs,
+                () -> loop.execute(() -> {
+                    if (!isClosed) {
+                        delivery.run();
+                    }
+                }));
+    }
+
+    @Override
+    public void credentials(String token) {
+        throw new UnsupportedOperationException("the simulated cluster has no authentication");
+    }
+
+    @Override
+    public void close() {
+        end("closed");
+    }
+
+    private void end(String text) {
+        if (!isClosed) {
+            isClosed = true;
+            loop.wires.remove(this);
+            events.at(requestNs, this::cut);
+            receiver.onClosed(text);
+        }
+    }
+
+    void cut() {
+        if (server != null) {
+            server.cut();
+            server = null;
+        }
+    }
+}
