@@ -60,7 +60,8 @@ final class PlantedRecipeFaultsTest {
                         3,
                         "recipes/ReadWriteLock.java",
                         "Share write = session.claims.shareIfHeld(writeKey); return write == null ? otherWriters",
-                        "Share write = null; return write == null ? new WaitQueue(session.client(), otherWriters.prefix())"),
+                        "Share write = null; return write == null"
+                                + " ? new WaitQueue(session.client(), otherWriters.prefix())"),
                 new Fault(
                         "the next acquisition adopts a key that is being released",
                         0,
