@@ -18,6 +18,7 @@ import io.stele.transport.codec.LeaseGrantReplyEncoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveReplyEncoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
@@ -272,6 +273,10 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
                 keepAlive(correlationId);
             }
             case OpenSessionRequestDecoder.TEMPLATE_ID -> end = cluster.openSession(buffer, correlationId);
+            case LeaseRevokeRequestDecoder.TEMPLATE_ID -> {
+                error(connectionId, correlationId, ErrorCode.NOT_FOUND, ApiError.LEASE_NOT_FOUND.text(), true);
+                return;
+            }
             case WatchCreateRequestDecoder.TEMPLATE_ID -> {
                 watches.incrementAndGet();
                 return;

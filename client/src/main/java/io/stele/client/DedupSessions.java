@@ -66,6 +66,7 @@ final class DedupSessions {
     private final SteleClient client;
     private final boolean isExactlyOnce;
     private final int sessionsMax;
+    private final int waitingMax;
     private final List<DedupSession> sessions = new ArrayList<>();
     private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
     private boolean isOpening;
@@ -75,12 +76,16 @@ final class DedupSessions {
 
     private int fenceCount;
 
+    /** Whether a thread is sending the waiting writes. New ones queue behind them, so that they keep their order. */
+    private boolean isResuming;
+
     /** Whether the server does not support sessions. */
     private boolean isUnsupported;
 
     DedupSessions(SteleClient client, ClientContext context) {
         this.client = client;
         isExactlyOnce = context.isExactlyOnce();
+        waitingMax = Math.min(WAITING_MAX, context.inFlightMax * context.connectionCount);
         sessionsMax = 1 + context.inFlightMax * context.connectionCount / 64;
     }
 
@@ -107,11 +112,11 @@ final class DedupSessions {
     boolean assign(Call<?> call) {
         boolean mustOpen;
         synchronized (this) {
-            if (isUnsupported || (waiting.isEmpty() && take(call))) {
+            if (waiting.isEmpty() && !isResuming && (isUnsupported || take(call))) {
                 return true;
             }
             waiting.add(call);
-            mustOpen = mustOpen();
+            mustOpen = !isResuming && mustOpen();
         }
         if (mustOpen) {
             open();
@@ -122,7 +127,7 @@ final class DedupSessions {
 
     /** Whether another write may wait for a slot. */
     synchronized boolean hasRoom() {
-        return waiting.size() < WAITING_MAX;
+        return waiting.size() < waitingMax;
     }
 
     private boolean mustOpen() {
@@ -216,19 +221,13 @@ final class DedupSessions {
         };
     }
 
-    /** Frees the slot of a write that will not be sent again. Returns the waiting write that got the slot, or null. */
-    synchronized Call<?> release(Call<?> call) {
-        DedupSession session = call.dedupSession;
-        call.dedupSession = null;
-        return session == null ? null : free(session, call.dedupSlot);
-    }
-
-    private Call<?> free(DedupSession session, int slot) {
-        if (session.isLost) {
-            return null;
+    /** Frees the slot of a write that will not be sent again. Returns whether to {@link #resume}. */
+    synchronized boolean release(Call<?> call) {
+        if (call.dedupSession != null) {
+            call.dedupSession.free.addInt(call.dedupSlot);
+            call.dedupSession = null;
         }
-        session.free.addInt(slot);
-        return !waiting.isEmpty() && take(waiting.peek()) ? waiting.poll() : null;
+        return !waiting.isEmpty();
     }
 
     /** The cluster has evicted this write's session. */
@@ -291,16 +290,26 @@ final class DedupSessions {
     }
 
     /** Sends the waiting writes that can have a slot now, and opens a session for the others. */
-    private void resume(boolean hasOpeningFailed) {
-        List<Call<?>> ready = new ArrayList<>();
-        boolean mustOpen;
+    void resume(boolean hasOpeningFailed) {
         synchronized (this) {
-            while (!waiting.isEmpty() && (isUnsupported || take(waiting.peek()))) {
-                ready.add(waiting.poll());
+            if (isResuming) {
+                return;
             }
-            mustOpen = !waiting.isEmpty() && !client.dispatcher.isClosed && mustOpen();
+            isResuming = true;
         }
-        ready.forEach(client.dispatcher::submit);
+        boolean mustOpen;
+        while (true) {
+            Call<?> next;
+            synchronized (this) {
+                if (waiting.isEmpty() || !(isUnsupported || take(waiting.peek()))) {
+                    isResuming = false;
+                    mustOpen = !waiting.isEmpty() && !client.dispatcher.isClosed && mustOpen();
+                    break;
+                }
+                next = waiting.poll();
+            }
+            client.dispatcher.submit(next);
+        }
         if (mustOpen && !hasOpeningFailed) {
             open();
         } else if (mustOpen) {

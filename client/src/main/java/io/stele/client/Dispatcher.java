@@ -354,11 +354,11 @@ final class Dispatcher {
             dedupSessions.doubt(call);
             return;
         }
-        Call<?> next = dedupSessions.release(call);
-        if (next != null && hasFailed) {
-            submitSoon(next); // thousands may fail in a chain, which must not recurse
-        } else if (next != null) {
-            submit(next);
+        boolean mustResume = dedupSessions.release(call);
+        if (mustResume && hasFailed) {
+            connector.schedule(() -> dedupSessions.resume(false), 0); // the current connection may be closing
+        } else if (mustResume) {
+            dedupSessions.resume(false);
         }
     }
 

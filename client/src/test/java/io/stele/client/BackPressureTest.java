@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,12 @@ class BackPressureTest {
     private final FakeServer server = new FakeServer();
     private final SteleClient client = SteleClient.connect(
             new ClientContext().endpoints(server.endpoint()).inFlightMax(1).requestTimeout(Duration.ofMinutes(5)));
+
+    /** The first write waits for its deduplication session without blocking its caller. */
+    @BeforeEach
+    void openSession() {
+        client.blocking().delete("a");
+    }
 
     @AfterEach
     void close() {

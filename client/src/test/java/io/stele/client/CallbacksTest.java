@@ -255,7 +255,7 @@ final class CallbacksTest {
     @Test
     void shouldReportConnectionStatesInOrder() throws Exception {
         BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
-        try (SteleClient client = SteleClient.connect(context.connectionListener(states::add))) {
+        try (SteleClient client = SteleClient.connect(context.exactlyOnce(false).connectionListener(states::add))) {
             server.hangUps.set(1);
             assertThrows(UnknownOutcomeException.class, () -> client.blocking().put("a", "1"));
             assertEquals(

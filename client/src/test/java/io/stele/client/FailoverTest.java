@@ -355,7 +355,7 @@ class FailoverTest {
                 client.kv().put("a", "1").join();
             }
             assertEquals(100, first.puts.get());
-            assertEquals(0, cluster.sessionCount());
+            assertEquals(1, cluster.sessionCount());
         }
     }
 

@@ -338,7 +338,8 @@ class SteleClientTest {
         TreeMap<Bytes, Bytes> store = new TreeMap<>();
         FakeServer server = new FakeServer(0, store);
         int port = server.port();
-        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).exactlyOnce(false))) {
             client.kv().put("a", "1").join();
             server.hangUps.set(1);
             SteleException e = failure(client.kv().put("a", "2"));
@@ -393,8 +394,10 @@ class SteleClientTest {
     @Test
     @Tag("slow")
     void shouldFailAtTheRequestTimeout() {
-        try (SteleClient client = SteleClient.connect(
-                new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
+        try (SteleClient client = SteleClient.connect(new ClientContext()
+                .endpoints(server.endpoint())
+                .exactlyOnce(false)
+                .requestTimeout(Duration.ofSeconds(1)))) {
             server.isMute = true;
             SteleException put = failure(client.kv().put("a", "1"));
             assertEquals(ErrorCode.DEADLINE_EXCEEDED, put.code());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.client.BlockingClient;
 import io.stele.client.Bytes;
 import io.stele.client.GetOptions;
+import io.stele.client.PutResult;
 import io.stele.client.SteleClient;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
@@ -136,6 +137,22 @@ final class RecipeRulesTest {
                 client.blocking()
                         .get(Bytes.of("jobs/"), GetOptions.DEFAULT.withPrefix())
                         .count());
+    }
+
+    /** The first writes wait for the client's deduplication session, and later ones must not pass them. */
+    @Test
+    void shouldApplyThePipelinedWritesOfOneThreadInOrder(EmbeddedStele stele) {
+        for (int round = 0; round < 5; round++) {
+            try (SteleClient client = stele.connect()) {
+                List<CompletableFuture<PutResult>> puts = new ArrayList<>();
+                for (int i = 0; i < 600; i++) {
+                    puts.add(client.kv().put("ordered", "v" + i));
+                }
+                List<Long> revisions =
+                        puts.stream().map(put -> put.join().header().revision()).toList();
+                assertEquals(revisions.stream().sorted().toList(), revisions);
+            }
+        }
     }
 
     @Test
