@@ -145,6 +145,7 @@ class SteleClientTest {
     @Test
     void shouldReportAWriteAsAppliedWhenItsReplyIsTooLong() {
         try (SteleClient client = SteleClient.connect(server.endpoint())) {
+            client.kv().put("a", "0").join(); // opens the deduplication session
             server.overflows.set(1);
             SteleException e = failure(client.kv().put("a", "1"));
             assertEquals(ErrorCode.RESOURCE_EXHAUSTED, e.code());
