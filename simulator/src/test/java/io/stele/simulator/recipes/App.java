@@ -29,6 +29,10 @@ final class App {
     final Duration ttl;
     boolean isStopping;
     int threadCount;
+
+    /** Whether a thread has made a call that ends all of the session's acquisitions of a name. */
+    boolean hasEndedAll;
+
     private CompletableFuture<LeaseSession> session;
 
     App(Events events, Store store, SimProcess process) {

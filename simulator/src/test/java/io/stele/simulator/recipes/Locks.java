@@ -51,6 +51,9 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
     }
 
     private CompletableFuture<Void> hold(App app, Kind kind, Mutex.Held held) {
+        var unused = held.lost()
+                .thenAccept(why -> events.check(
+                        app.hasEndedAll || !why.contains("another call"), "ownership", () -> held.key() + ": " + why));
         return holders.use(Holder.of(app.process, kind, held)).thenCompose(used -> {
             if (events.oneIn(4)) { // a second unlock must not reach another acquisition
                 app.process.after(events.duration(SECOND), () -> ignore(app, held.unlock()));
@@ -72,7 +75,10 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
     private CompletableFuture<Void> mutex(App app, LeaseSession session) {
         Mutex mutex = new Mutex(session, NAME);
         if (events.oneIn(12)) {
-            app.process.after(events.duration(SECOND), () -> ignore(app, mutex.abandon()));
+            app.process.after(events.duration(SECOND), () -> {
+                app.hasEndedAll = true;
+                ignore(app, mutex.abandon());
+            });
         }
         return switch (events.random.nextInt(4)) {
             case 0 -> App.ifPresent(app.impatient(mutex.tryLock()), held -> hold(app, Kind.EXCLUSIVE, held));
@@ -99,6 +105,7 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
                             .handle((done, failure) -> events.duration(SECOND))
                             .thenCompose(events::sleep)
                             .thenCompose(slept -> used)
+                            .thenRun(() -> app.hasEndedAll = true)
                             .thenCompose(done -> release(app, term.resign()));
                 });
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class PlantedRecipeFaultsTest {
     private static final Path SOURCES = Path.of("../client/src/main/java/io/stele/client");
-    private static final int SEEDS_MAX = 120;
+    private static final int SEEDS_MAX = 1000;
 
     /** Replaces a text in a file. Only the seeds of one workload run: those that end in {@code lastDigit}. */
     record Fault(String name, int lastDigit, String file, String text, String replacement) {
@@ -148,7 +148,6 @@ final class PlantedRecipeFaultsTest {
                 return;
             }
         }
-        System.err.append(fault.name + ": NOT FOUND\n");
         fail("no seed found it");
     }
 
