@@ -45,13 +45,23 @@ final class Barriers implements Workload, Store.Observer {
         Gate gate = gates.computeIfAbsent(key, name -> new Gate());
         gate.barrier = gate.barrier == null ? new Barrier(app.client, key) : gate.barrier;
         if (!gate.isBusy && events.oneIn(2)) {
-            return change(app, gate, key);
+            return toggle(app, gate, key, events.oneIn(2), 1 + events.random.nextInt(8));
         }
         return inside.contains(app) ? await(gate, key) : meet(app);
     }
 
-    private CompletableFuture<?> change(App app, Gate gate, String key) {
-        boolean raises = events.oneIn(2);
+    /** Each call follows the last at once, so that a late write of that has something to undo. */
+    private CompletableFuture<Void> toggle(App app, Gate gate, String key, boolean raises, int count) {
+        CompletableFuture<Void> changed = change(app, gate, key, raises);
+        return count == 1
+                ? changed
+                : changed.handle((done, failure) -> failure).thenCompose(failure -> {
+                    app.checkFailure(failure);
+                    return toggle(app, gate, key, !raises, count - 1);
+                });
+    }
+
+    private CompletableFuture<Void> change(App app, Gate gate, String key, boolean raises) {
         gate.isBusy = true;
         gate.isRaised = null;
         return (raises ? app.impatient(gate.barrier.hold()) : gate.barrier.release()).whenComplete((done, failure) -> {
