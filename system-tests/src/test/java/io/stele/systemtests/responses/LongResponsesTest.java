@@ -54,6 +54,10 @@ import picocli.CommandLine;
 final class LongResponsesTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
+
+    /** A pattern for the kinds of response, to narrow a failure down. */
+    private static final String KINDS = System.getProperty("kinds", ".*");
+
     private static final int MEMBERS = 3;
     private static final int PAUSED_MAX = 4;
     private static final int SHA_256_LENGTH = 32;
@@ -125,7 +129,7 @@ final class LongResponsesTest {
             for (Kind kind : Kind.values()) {
                 for (Protocol protocol : Protocol.values()) {
                     int count = kind == Kind.RANGE ? 4 : protocol == Protocol.RANGE_STREAM ? 0 : 1;
-                    for (int i = 0; i < count; i++) {
+                    for (int i = 0; i < count && kind.name().matches(KINDS); i++) {
                         begin(kind, protocol);
                     }
                 }
@@ -147,12 +151,13 @@ final class LongResponsesTest {
     private void load() throws Exception {
         var leases = LeaseGrpc.newFutureStub(clients.get(0).channel());
         List<Future<?>> grants = new ArrayList<>();
-        for (long id = 1; id <= Workload.LEASE_COUNT; id++) {
+        long lastId = Kind.LEASES.name().matches(KINDS) ? Workload.LEASE_COUNT : Workload.LEASE;
+        for (long id = 1; id <= lastId; id++) {
             LeaseGrantRequest grant =
                     LeaseGrantRequest.newBuilder().setID(id).setTTL(3600).build();
             model.exactAnswer(Call.of(grant).frame());
             grants.add(leases.leaseGrant(grant));
-            if (grants.size() == 500 || id == Workload.LEASE_COUNT) {
+            if (grants.size() == 500 || id == lastId) {
                 for (Future<?> granted : grants) {
                     granted.get();
                 }
