@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.client.internal.Network;
 import io.stele.transport.HostAndPort;
+import io.stele.transport.Secrets;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
 import java.net.URI;
@@ -70,14 +71,19 @@ public final class ClientContext {
             try {
                 uri = URI.create(text.contains("://") ? text : (isTlsDefault ? "https://" : "http://") + text);
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("endpoint \"" + text + "\" is not host:port", e);
+                throw notHostAndPort(text); // without the cause, whose message repeats the text
             }
             HostAndPort named = HostAndPort.of(uri);
             boolean isTls = "https".equals(uri.getScheme());
             if (named == null || !(isTls || "http".equals(uri.getScheme()))) {
-                throw new IllegalArgumentException("endpoint \"" + text + "\" is not host:port");
+                throw notHostAndPort(text);
             }
             return new Endpoint(named.host(), named.port() < 0 ? PORT_DEFAULT : named.port(), isTls);
+        }
+
+        private static IllegalArgumentException notHostAndPort(String text) {
+            return new IllegalArgumentException(
+                    "endpoint \"" + Secrets.ofProcess().redact(text) + "\" is not host:port");
         }
     }
 

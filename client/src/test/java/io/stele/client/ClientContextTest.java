@@ -12,6 +12,17 @@ import org.junit.jupiter.api.Test;
 
 final class ClientContextTest {
     @Test
+    void shouldNotRepeatThePasswordOfAMalformedEndpoint() {
+        for (String endpoint : new String[] {"ftp://root:hunter2@host:1", "http://root:hunter2@ho^st:1"}) {
+            Throwable refusal =
+                    assertThrows(IllegalArgumentException.class, () -> new ClientContext().endpoints(endpoint));
+            for (Throwable each = refusal; each != null; each = each.getCause()) {
+                assertFalse(each.getMessage().contains("hunter2"), each.getMessage());
+            }
+        }
+    }
+
+    @Test
     void shouldAcceptTheUsualEndpointForms() {
         ClientContext context = new ClientContext().endpoints("a:1, http://stele_node_1:2, [::1]:3,under_score");
         context.conclude();
