@@ -34,7 +34,7 @@ public final class Secrets {
     /**
      * What precedes the last @ of a URL. A password may have any character, and a path loses one of the two slashes.
      */
-    private static final Pattern USER_INFO = Pattern.compile("\\b((?i:https?|s3|socks5h?|unixs?|grpc)://?+)"
+    private static final Pattern USER_INFO = Pattern.compile("\\b([A-Za-z][A-Za-z0-9+]{0,15}+://|(?i:https?|s3):/)"
             + "(?:[^\\s/:,\\[]{0,500}+:(?!\\d{1,5}(?:[,/\\s'\"]|: ))(?:\\S{0,500}|[^\\n@'\"]{0,100})"
             + "|[^\\s/@,]{1,500}+)@");
 
