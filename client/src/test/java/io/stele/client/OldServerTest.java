@@ -30,7 +30,7 @@ final class OldServerTest {
 
     private final List<Socket> accepted = new CopyOnWriteArrayList<>();
 
-    /** Completes the handshake with schema version 1, and answers no request. */
+    /** Completes the handshake with schema version 1, and answers no request, not even one for a session. */
     private void greet(ServerSocket listener) {
         HeapBuffer buffer = new HeapBuffer();
         int end = new ServerHelloEncoder()
@@ -62,7 +62,9 @@ final class OldServerTest {
     void shouldNameTheMemberToUpgrade() throws IOException {
         try (ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             new Thread(() -> greet(listener), "old-server").start();
-            try (SteleClient client = SteleClient.connect("127.0.0.1:" + listener.getLocalPort())) {
+            try (SteleClient client = SteleClient.connect(new ClientContext()
+                    .endpoints("127.0.0.1:" + listener.getLocalPort())
+                    .exactlyOnce(false))) {
                 GetOptions selected = GetOptions.DEFAULT.withPrefix().withSelector("app=web");
                 WatchOptions watched = WatchOptions.DEFAULT.withPrefix().withSelector("app=web");
                 for (CompletableFuture<?> call : List.of(
