@@ -4,6 +4,7 @@ import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
 import io.stele.backup.Series;
+import io.stele.backup.UnavailableException;
 import io.stele.backup.restore.Catalog;
 import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
@@ -15,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Deletes the series that no member has written to since some time. The series that hold the newest restorable state
@@ -30,6 +32,10 @@ public final class Pruning {
         }
     }
 
+    /** A first snapshot may take this long to upload. */
+    private static final long UPLOAD_MS_MAX = TimeUnit.HOURS.toMillis(24);
+
+    private final Catalog catalog;
     private final List<Step> steps = new ArrayList<>();
     private final SeriesContent newest;
 
@@ -39,6 +45,7 @@ public final class Pruning {
      * @param isForced whether age alone decides
      */
     public Pruning(Catalog catalog, List<History> selected, long beforeMs, boolean isForced) {
+        this.catalog = catalog;
         History newestHistory = isForced
                 ? null
                 : catalog.histories().stream()
@@ -98,6 +105,43 @@ public final class Pruning {
         for (Step step : deletions) {
             delete(step.content.series(), progress);
         }
+    }
+
+    /** Deletes the series that a member began and never published a file in. No history lists those. */
+    public void deleteAbandoned(long nowMs, Progress progress) throws IOException {
+        List<Series> known = catalog.histories().stream()
+                .flatMap(history -> history.series().stream())
+                .map(SeriesContent::series)
+                .toList();
+        BackupStore store = known.get(0).store();
+        for (String name : store.list("")) {
+            Series series = Series.parse(store, name);
+            if (series != null && !known.contains(series) && isAbandoned(series, nowMs)) {
+                delete(series, progress);
+            }
+        }
+    }
+
+    private static boolean isAbandoned(Series series, long nowMs) throws IOException {
+        Series.Listing listing;
+        try {
+            listing = series.list();
+        } catch (NoSuchFileException e) {
+            return false; // it is gone already
+        } catch (UnavailableException e) {
+            if (!e.isRefusal()) {
+                throw e;
+            }
+            return false; // the catalog has warned of it
+        }
+        for (long group : listing.groups()) {
+            if (!series.segments(group).isEmpty()) {
+                return false;
+            }
+        }
+        return listing.snapshots().isEmpty()
+                && !listing.partials().isEmpty()
+                && listing.partials().stream().allMatch(partial -> nowMs - partial.timeMs() > UPLOAD_MS_MAX);
     }
 
     /** The segments go last, so that the series is listed for as long as it has files. Foreign files stay. */

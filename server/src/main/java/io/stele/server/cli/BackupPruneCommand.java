@@ -62,6 +62,7 @@ final class BackupPruneCommand implements Callable<Integer> {
             }
             if (isConfirmed) {
                 pruning.run(task);
+                pruning.deleteAbandoned(System.currentTimeMillis(), task);
             }
             task.print(isConfirmed || count == 0 ? "deleted " + count + " series" : "nothing was deleted; add --yes");
         } catch (IOException e) {

@@ -68,7 +68,7 @@ final class BackupFaultSeedsTest {
     }
 
     static LongStream moreSeeds() {
-        return LongStream.range(2, Long.getLong("stele.backup.seeds", 14));
+        return LongStream.range(Long.getLong("stele.backup.firstSeed", 2), Long.getLong("stele.backup.seeds", 14));
     }
 
     private void runAgent() throws IOException {
