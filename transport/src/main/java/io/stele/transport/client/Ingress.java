@@ -68,6 +68,9 @@ final class Ingress implements MessageHandler {
     private ClientHandler handler;
     private long receivedNs;
 
+    /** Long frames count until their poll ends. Otherwise one duty cycle could take more than the log has room for. */
+    private long polledFrameBytes;
+
     /** A long frame of any length is queued if the other long frames take less than {@code longFrameBytesMax}. */
     Ingress(int capacity, long longFrameBytesMax, ByteBufAllocator allocator) {
         this.longFrameBytesMax = longFrameBytesMax;
@@ -154,6 +157,10 @@ final class Ingress implements MessageHandler {
 
     private void release(LongFrame frame) {
         longFrameBytes.addAndGet(-frame.bytes().capacity());
+        free(frame);
+    }
+
+    private static void free(LongFrame frame) {
         if (frame.pooled() != null) {
             frame.pooled().release();
         }
@@ -190,7 +197,12 @@ final class Ingress implements MessageHandler {
 
     int poll(ClientHandler receiver, int limit) {
         handler = receiver;
-        return RingReader.read(ring, this, limit);
+        try {
+            return RingReader.read(ring, this, limit);
+        } finally {
+            longFrameBytes.addAndGet(-polledFrameBytes);
+            polledFrameBytes = 0;
+        }
     }
 
     @Override
@@ -221,7 +233,8 @@ final class Ingress implements MessageHandler {
             try {
                 handler.onRequest(connectionId, frame, 0, frame.capacity());
             } finally {
-                release(attachment.frame());
+                polledFrameBytes += frame.capacity();
+                free(attachment.frame());
             }
         } else {
             handler.onRequest(connectionId, buffer, index + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
