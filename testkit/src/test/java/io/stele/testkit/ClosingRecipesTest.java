@@ -143,7 +143,9 @@ final class ClosingRecipesTest {
     void shouldAcquireNothingOnceTheClientIsClosing(EmbeddedStele stele) throws Exception {
         try (SteleClient admin = stele.connect()) {
             new WorkQueue(admin, "queue").put(VALUE).join();
-            SteleClient client = stele.connect();
+            // Closing a deduplication session would take a log entry too.
+            SteleClient client = SteleClient.connect(
+                    new ClientContext().endpoints(stele.endpoints()).exactlyOnce(false));
             LeaseSession session = LeaseSession.open(client, TTL.toSeconds()).join();
             int level = admin.maintenance().version().join().memberFeatureLevel(); // raising it takes a log entry
             await(() -> admin.maintenance().version().join().clusterFeatureLevel() == level);
