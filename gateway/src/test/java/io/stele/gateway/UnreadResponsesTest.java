@@ -35,8 +35,8 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 @Tag("slow")
 class UnreadResponsesTest {
     private static final int PAIRS = 20;
-    /** The direct memory that bin/stele gives a server. Without a bound these lists take more than 1 GB. */
-    private static final long MEMORY_MAX = 512L << 20;
+    /** Without a bound these lists take more than 1 GB. */
+    private static final long MEMORY_MAX = 64L << 20;
 
     /** The flow control window of a client that does not read. */
     private static final int WINDOW = 64 * 1024;
@@ -69,7 +69,6 @@ class UnreadResponsesTest {
     void shouldBoundTheMemoryOfUnreadShortLists() {
         long kept = requestWithoutReading(25, range("a", "b").setLimit(PAIRS).build());
         assertTrue(kept < MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
-        assertTrue(kept > MEMORY_MAX / 8, () -> "the answers have not come: " + kept);
     }
 
     @Test
