@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * An operator's request that one pod begins a new cluster, once.
  *
- * @param lostPods names of the pods that the operator has declared lost for good
+ * @param lostPods names of the pods that the operator has declared permanently lost
  * @param isExpired whether it is too old to be meant for the present outage
  */
 public record RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpired) {
