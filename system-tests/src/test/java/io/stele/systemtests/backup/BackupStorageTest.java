@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.s3.FakeS3;
 import io.stele.client.Bytes;
+import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.Program;
@@ -267,7 +268,9 @@ final class BackupStorageTest {
     private void backUp(String name, String... more) throws Exception {
         try (EmbeddedStele server = launch(
                         name, Stream.concat(flags.stream(), Stream.of(more)).toList());
-                SteleClient client = server.connect()) {
+                // Closing a session would add a last entry, and the backup would then end without an idle mark.
+                SteleClient client = SteleClient.connect(
+                        new ClientContext().endpoints(server.endpoints()).exactlyOnce(false))) {
             for (int i = 0; i < 5; i++) {
                 client.blocking().put(Bytes.of(KEY + i), value(i));
             }
