@@ -162,9 +162,10 @@ final class SimProcess implements Scheduler {
         }
     }
 
+    /** A thread that waits when its process is killed ends with it, since none of that process's timers fires. */
     @Override
     public void awaitUninterruptibly(CompletableFuture<?> future) {
-        events.runUntil(future::isDone);
+        events.runUntil(() -> future.isDone() || isDead);
     }
 
     /** One network thread. */
