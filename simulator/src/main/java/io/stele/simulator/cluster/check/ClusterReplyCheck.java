@@ -172,6 +172,10 @@ public final class ClusterReplyCheck {
             onRefused(call, error);
             return;
         }
+        if (error != null && error.startsWith(ApiError.RESPONSE_ABORTED.text())) {
+            onAborted(call, error);
+            return;
+        }
         if (call.templateId == AuthenticateRequestDecoder.TEMPLATE_ID) {
             access.onLogin(call, error);
             return;
@@ -215,6 +219,14 @@ public final class ClusterReplyCheck {
             }
         }
         return false;
+    }
+
+    /** A member aborts a response only after it has run the request, so an aborted write must be in the log. */
+    private void onAborted(Call call, String error) {
+        if (call.logIndex == 0 && !model.isRead(call.request)) {
+            throw new Violation("durability", call + " had its response aborted, but is not in the log: " + error);
+        }
+        onRefused(call, error);
     }
 
     private void onRefused(Call call, String error) {
