@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("-tests.jar")) // the protocol module's tests
+            .withImportOption(location -> !location.contains("/transport/shaded/")) // the relocated bcrypt library
             .withImportOption(location -> !location.contains("/codec/")) // generated code
             .importPackages("io.stele");
 
