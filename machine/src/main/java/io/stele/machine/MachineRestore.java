@@ -8,8 +8,8 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
+import io.stele.storage.page.cursor.Cursor;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 

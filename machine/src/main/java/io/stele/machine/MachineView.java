@@ -10,7 +10,7 @@ import io.stele.machine.index.IndexesView;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.kv.CountsView;
 import io.stele.machine.kv.RecentCompactions;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import org.agrona.DirectBuffer;
 
 /**

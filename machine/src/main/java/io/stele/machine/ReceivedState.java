@@ -15,7 +15,7 @@ import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

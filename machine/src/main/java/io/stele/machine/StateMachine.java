@@ -19,8 +19,8 @@ import io.stele.machine.kv.VersionSummary;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.storage.page.Fetch;
 import io.stele.storage.page.PageStore;
+import io.stele.storage.page.io.Fetch;
 import io.stele.transport.Crc32c;
 import org.agrona.DirectBuffer;
 

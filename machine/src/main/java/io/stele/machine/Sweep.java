@@ -3,7 +3,7 @@ package io.stele.machine;
 import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 
 /** Removes compacted versions from this member. Its progress is local and changes no reply. */
 public final class Sweep {

@@ -9,7 +9,7 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestGenerator;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;

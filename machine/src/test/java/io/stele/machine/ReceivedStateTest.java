@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.model.Request;
 import io.stele.machine.record.TreeIds;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.page.cursor.Cursor;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -52,7 +52,7 @@ class StorageArchitectureTest {
 
     @Test
     void shouldHaveNoCyclesBetweenPackages() {
-        slices().matching("io.stele.storage.(*)..").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.stele.storage.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test

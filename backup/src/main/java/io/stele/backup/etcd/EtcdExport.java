@@ -4,7 +4,7 @@ import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.machine.MachineView;
 import io.stele.machine.index.Index;
 import io.stele.storage.page.ReadView;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import java.security.MessageDigest;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;

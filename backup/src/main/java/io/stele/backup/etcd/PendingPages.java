@@ -1,6 +1,6 @@
 package io.stele.backup.etcd;
 
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.LongBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

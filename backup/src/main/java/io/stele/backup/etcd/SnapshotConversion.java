@@ -7,7 +7,7 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.record.MachineLimits;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;

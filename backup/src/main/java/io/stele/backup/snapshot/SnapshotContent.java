@@ -1,6 +1,6 @@
 package io.stele.backup.snapshot;
 
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 
 /** The bytes of a snapshot file, produced from a pinned state in steps that are short enough for the node thread. */
 public interface SnapshotContent extends AutoCloseable {

@@ -3,10 +3,10 @@ package io.stele.backup.snapshot;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.machine.ReceivedState;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.MalformedMessageException;
 import org.agrona.DirectBuffer;

@@ -2,7 +2,7 @@ package io.stele.machine.auth;
 
 import io.stele.machine.auth.GrantCache.Grants;
 import io.stele.machine.kv.LeaseTable;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;

@@ -6,7 +6,7 @@ import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.record.AuthDescriptor;
 import io.stele.machine.record.AuthRecord;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.TokenRequestDecoder;

@@ -3,7 +3,7 @@ package io.stele.machine.cluster;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,7 +2,7 @@ package io.stele.machine.index;
 
 import io.stele.machine.label.LabelSource;
 import io.stele.machine.record.Bytes;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

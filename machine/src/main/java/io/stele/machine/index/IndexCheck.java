@@ -9,8 +9,8 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.StateDigest;
-import io.stele.storage.page.Cursor;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import java.util.function.BiConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 

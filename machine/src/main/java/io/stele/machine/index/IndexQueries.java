@@ -4,7 +4,7 @@ import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.record.MachineLimits;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.SelectRequestDecoder;

@@ -2,7 +2,7 @@ package io.stele.machine.index;
 
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.LeaseTable;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;

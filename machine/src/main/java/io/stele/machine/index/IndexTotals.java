@@ -2,7 +2,7 @@ package io.stele.machine.index;
 
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -7,7 +7,7 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.view.SelectorView;
 import java.util.function.BiConsumer;

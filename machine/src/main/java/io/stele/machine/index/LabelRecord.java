@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.label.Labels;
 import io.stele.machine.record.Bytes;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

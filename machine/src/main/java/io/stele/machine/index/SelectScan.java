@@ -2,7 +2,7 @@ package io.stele.machine.index;
 
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import io.stele.transport.codec.SelectRequestDecoder;
 import java.util.Arrays;
 

@@ -12,7 +12,7 @@ import io.stele.machine.label.Quoted;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

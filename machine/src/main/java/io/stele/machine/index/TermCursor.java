@@ -1,8 +1,8 @@
 package io.stele.machine.index;
 
 import io.stele.machine.record.Bytes;
-import io.stele.storage.page.Cursor;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Moves forward through the entries of one term, as key suffixes. Valid until the page store changes. */

@@ -1,6 +1,6 @@
 package io.stele.machine.index;
 
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import java.util.ArrayList;
 import java.util.List;
 

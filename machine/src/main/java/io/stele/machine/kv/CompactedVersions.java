@@ -8,10 +8,10 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.FoundLeaf;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -7,10 +7,10 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.TombstoneDescriptor;
-import io.stele.storage.page.CacheProbe;
-import io.stele.storage.page.Cursor;
-import io.stele.storage.page.Fetch;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.ApiError;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
-import io.stele.storage.page.Slice;
-import io.stele.storage.page.SplitValue;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.SplitValue;
 import io.stele.transport.Crc32c;
 import io.stele.transport.Crc32cAlgebra;
 import org.agrona.DirectBuffer;

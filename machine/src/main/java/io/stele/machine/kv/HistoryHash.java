@@ -5,11 +5,11 @@ import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -2,9 +2,9 @@ package io.stele.machine.kv;
 
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.Cursor;
-import io.stele.storage.page.Fetch;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads past changes from any revision that is not compacted. Keeps no position: each call seeks. */

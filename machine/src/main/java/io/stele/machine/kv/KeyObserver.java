@@ -1,8 +1,8 @@
 package io.stele.machine.kv;
 
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.CacheProbe;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 
 /** Keeps state that is derived from the keys. It may change the page store: no argument points into it. */

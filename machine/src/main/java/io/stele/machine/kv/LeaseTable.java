@@ -8,11 +8,11 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.CacheProbe;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,6 +1,6 @@
 package io.stele.machine.kv;
 
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplyLengths;
 import io.stele.transport.RequestFrame;

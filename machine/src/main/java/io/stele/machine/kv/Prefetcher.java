@@ -4,11 +4,11 @@ import io.stele.index.KeyRecord;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.TombstoneDescriptor;
-import io.stele.storage.page.CacheProbe;
-import io.stele.storage.page.Cursor;
-import io.stele.storage.page.Fetch;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -49,7 +49,7 @@ public final class Prefetcher {
 
     Prefetcher(PageStore store, KeySpace space) {
         this.space = space;
-        probe = new CacheProbe(store);
+        probe = store.newProbe();
         keys = space.keys.cursor();
         tombstones = space.tombstones.cursor();
         revisions = space.revisions.cursor();

@@ -3,7 +3,7 @@ package io.stele.machine.kv;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.Cursor;
+import io.stele.storage.page.cursor.Cursor;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -3,7 +3,7 @@ package io.stele.machine.kv;
 import io.stele.index.KeyRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.ErrorCode;

@@ -2,7 +2,7 @@ package io.stele.machine.kv;
 
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplyLengths;
 import io.stele.transport.RequestFrame;

@@ -1,6 +1,6 @@
 package io.stele.machine.kv;
 
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import io.stele.transport.ReplyLengths;
 
 /** A read whose reply is built in slices, while the state machine keeps applying between them. */

@@ -7,11 +7,11 @@ import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.Slice;
-import io.stele.storage.page.SplitValue;
 import io.stele.storage.page.ValueSummary;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.SplitValue;
 import org.agrona.MutableDirectBuffer;
 
 /**

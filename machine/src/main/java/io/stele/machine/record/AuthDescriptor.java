@@ -2,7 +2,7 @@ package io.stele.machine.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -2,7 +2,7 @@ package io.stele.machine.record;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 
 /** Comparisons of byte strings, unsigned, as keys are ordered. */

@@ -3,8 +3,8 @@ package io.stele.machine.record;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.machine.kv.VersionChain;
-import io.stele.storage.page.Slice;
-import io.stele.storage.page.SplitValue;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.SplitValue;
 import org.agrona.DirectBuffer;
 
 /** One version as it lies in the page store: valid until the next mutation. */

@@ -3,7 +3,7 @@ package io.stele.machine.record;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.index.KeyRecord;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.UnsafeApi;

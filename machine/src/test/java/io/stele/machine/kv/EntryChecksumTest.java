@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.storage.page.SplitValue;
+import io.stele.storage.page.layout.SplitValue;
 import io.stele.transport.Crc32c;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -10,7 +10,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.record.KeyDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.layout.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

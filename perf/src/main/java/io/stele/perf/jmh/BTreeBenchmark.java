@@ -1,10 +1,10 @@
 package io.stele.perf.jmh;
 
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;

@@ -3,7 +3,7 @@ package io.stele.server.node;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.StateView;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import io.stele.storage.wal.EntryView;
 import java.util.Arrays;
 

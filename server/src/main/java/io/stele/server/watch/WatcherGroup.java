@@ -1,6 +1,6 @@
 package io.stele.server.watch;
 
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import java.util.ArrayList;
 
 /**

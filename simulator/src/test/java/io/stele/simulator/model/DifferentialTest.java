@@ -17,7 +17,7 @@ import io.stele.machine.model.RequestGenerator;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.machine.record.TreeIds;
-import io.stele.storage.page.Cursor;
+import io.stele.storage.page.cursor.Cursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

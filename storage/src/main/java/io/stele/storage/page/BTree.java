@@ -1,17 +1,28 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.EXTENT_SUMMARY;
-import static io.stele.storage.page.PageDescriptor.FLAG_COUNTED;
-import static io.stele.storage.page.PageDescriptor.FLAG_EXTENT;
-import static io.stele.storage.page.PageDescriptor.FLAG_OVERFLOW;
-import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.RUN_BLOCK;
-import static io.stele.storage.page.PageDescriptor.RUN_CRC;
-import static io.stele.storage.page.PageDescriptor.RUN_EPOCH;
-import static io.stele.storage.page.PageDescriptor.RUN_LENGTH;
-import static io.stele.storage.page.PageDescriptor.RUN_REF_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.EXTENT_SUMMARY;
+import static io.stele.storage.page.layout.PageDescriptor.FLAG_COUNTED;
+import static io.stele.storage.page.layout.PageDescriptor.FLAG_EXTENT;
+import static io.stele.storage.page.layout.PageDescriptor.FLAG_OVERFLOW;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_BLOCK;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_CRC;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_EPOCH;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_LENGTH;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_REF_BYTES;
 
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.SearchKey;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.cursor.TreePath;
+import io.stele.storage.page.cursor.ValueReference;
+import io.stele.storage.page.layout.PageChecksum;
+import io.stele.storage.page.layout.PageDescriptor;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.SplitValue;
+import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -249,7 +260,7 @@ public final class BTree {
     private int release(int leaf, int index) {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
-        ValueReference.free(store, b, p, index);
+        TreeWriter.freeValue(store, b, p, index);
         if (summary == null) { // else the leaves shrink by themselves
             store.noteRemoved(Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index)));
         }
@@ -308,7 +319,7 @@ public final class BTree {
     }
 
     /**
-     * In a {@link CacheProbe}: requests the value of the entry that {@link #get} has just found, unless it is cached.
+     * In a {@code CacheProbe}: requests the value of the entry that {@link #get} has just found, unless it is cached.
      * Returns its length.
      */
     public int fetchFoundValue() {
@@ -318,7 +329,7 @@ public final class BTree {
     }
 
     /**
-     * In a {@link CacheProbe}: like {@link #get}, and also requests the pages that are read when the entry is removed,
+     * In a {@code CacheProbe}: like {@link #get}, and also requests the pages that are read when the entry is removed,
      * as one of about {@code count} in its leaf.
      */
     public boolean fetchForRemoval(DirectBuffer key, int offset, int length, int count) {
@@ -474,7 +485,7 @@ public final class BTree {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
         if (found) {
-            ValueReference.free(store, b, p, index);
+            TreeWriter.freeValue(store, b, p, index);
             int change = weight - (Page.isCounted(b, p, index) ? 1 : 0);
             if (change != 0) {
                 writer.addWeight(change);

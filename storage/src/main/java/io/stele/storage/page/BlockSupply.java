@@ -1,8 +1,12 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
+import static io.stele.storage.page.layout.PageDescriptor.TREE_COUNT;
 
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.VerifiedBlocks;
+import io.stele.storage.page.io.PageFile;
+import io.stele.storage.page.space.BlockMap;
 
 /**
  * Makes sure that an operation has its blocks before it changes anything, and keeps the store's tables as long as the

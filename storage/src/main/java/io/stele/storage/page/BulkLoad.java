@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.io.WriteQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;

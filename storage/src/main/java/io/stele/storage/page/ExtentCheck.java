@@ -1,6 +1,6 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.UNITS_PER_BLOCK;
+import static io.stele.storage.page.layout.PageDescriptor.UNITS_PER_BLOCK;
 
 import java.util.BitSet;
 import java.util.HashMap;

@@ -3,6 +3,8 @@ package io.stele.storage.page;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.io.PageFile;
+import io.stele.storage.page.space.BlockMap;
 
 /**
  * Decides the length of the page file and reserves its last free blocks.

@@ -1,5 +1,7 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.layout.Slice;
+
 /** What the removal of an entry would cost and gain; see {@link BTree#foundLeaf}. */
 public final class FoundLeaf {
     final Slice firstKey = new Slice();

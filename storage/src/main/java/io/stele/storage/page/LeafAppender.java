@@ -1,9 +1,15 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
-import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.BRANCH_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
 
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.SearchKey;
+import io.stele.storage.page.cursor.TreePath;
+import io.stele.storage.page.layout.PageDescriptor;
+import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

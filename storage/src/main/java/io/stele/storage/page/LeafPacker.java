@@ -1,10 +1,14 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
-import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.PAGE_HEADER_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.BRANCH_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.PAGE_HEADER_BYTES;
 
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.SearchKey;
+import io.stele.storage.page.cursor.TreePath;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Packs a group of neighbouring leaves that have become sparse into fewer pages. */

@@ -1,15 +1,33 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.MAP_PIECE_MAX;
-import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
-import static io.stele.storage.page.PageDescriptor.USER_METADATA_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.MAP_PIECE_MAX;
+import static io.stele.storage.page.layout.PageDescriptor.TREE_COUNT;
+import static io.stele.storage.page.layout.PageDescriptor.USER_METADATA_BYTES;
 
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
 import io.stele.storage.file.UnsupportedVersionException;
-import java.util.Arrays;
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.ChecksumTable;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.VerifiedBlocks;
+import io.stele.storage.page.checkpoint.Checkpoint;
+import io.stele.storage.page.checkpoint.DirtyBlocks;
+import io.stele.storage.page.checkpoint.FreeMap;
+import io.stele.storage.page.io.PageCachePolicy;
+import io.stele.storage.page.io.PageFile;
+import io.stele.storage.page.io.ValueWriter;
+import io.stele.storage.page.io.WriteQueue;
+import io.stele.storage.page.layout.MetaPage;
+import io.stele.storage.page.layout.PageDescriptor;
+import io.stele.storage.page.layout.SplitValue;
+import io.stele.storage.page.layout.TreeRoot;
+import io.stele.storage.page.space.BlockMap;
+import io.stele.storage.page.space.FreedRanges;
+import io.stele.storage.page.space.FrozenEpochs;
+import io.stele.storage.page.space.LeafRotation;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.IntIntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -55,6 +73,7 @@ public final class PageStore implements AutoCloseable {
     private final BlockSupply supply;
     private final Reclaimer reclaimer;
     private final LeafRotation rotation;
+    private final FrozenEpochs frozen = new FrozenEpochs();
     private boolean isReclaiming;
     private DirtyBlocks dirty;
     private MetaPage durable;
@@ -64,9 +83,6 @@ public final class PageStore implements AutoCloseable {
     private boolean mutatedSinceBegin;
     private boolean hasExtents;
     private boolean isBulkLoad;
-    private long[] pins = new long[16];
-    private int pinCount;
-    private long[] frozen = new long[18];
 
     private PageStore(FileStore files, PageStoreContext context, PageFile file, MetaPage meta) {
         this.blockBytes = meta.blockBytes;
@@ -88,7 +104,7 @@ public final class PageStore implements AutoCloseable {
         this.dirty = new DirtyBlocks(blockBytes, regionBlocks);
         this.freed = new FreedRanges((block, count) -> map.release((int) block, count));
         this.values = new ValueSpace(this, regionBytes);
-        this.valueWriter = new ValueWriter(file, new WriteQueue(file), values, extentLengthMax);
+        this.valueWriter = new ValueWriter(file, new WriteQueue(file), values::isFree, extentLengthMax);
         pages.unwritten(valueWriter);
         this.hasExtents = meta.hasExtents;
         this.converter = new ValueConverter(this, meta.hasUnconvertedValues);
@@ -108,7 +124,7 @@ public final class PageStore implements AutoCloseable {
     public static PageStore open(FileStore files, PageStoreContext context) {
         context.conclude();
         if (!files.exists(context.fileName())) {
-            PageFile.create(files, context);
+            PageFile.create(files, context.fileName(), context.blockBytes(), context.regionBytes());
         }
         PageFile file = null;
         try {
@@ -175,15 +191,7 @@ public final class PageStore implements AutoCloseable {
     public ReadView pin() {
         valueWriter.flush();
         long pinned = mutatedInEpoch ? freeze() : epoch - 1;
-        if (pinCount == pins.length) {
-            pins = Arrays.copyOf(pins, pinCount * 2);
-            frozen = new long[pinCount * 2 + 2];
-        }
-        int at = pinCount++;
-        for (; at > 0 && pins[at - 1] > pinned; at--) {
-            pins[at] = pins[at - 1];
-        }
-        pins[at] = pinned;
+        frozen.pin(pinned);
         UnsafeBuffer userMetadataCopy = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
         userMetadataCopy.putBytes(0, userMetadata, 0, USER_METADATA_BYTES);
         return new ReadView(this, pinned, pages.forFrozenState(), copyRoots(), userMetadataCopy);
@@ -332,7 +340,7 @@ public final class PageStore implements AutoCloseable {
     public boolean checkpointWanted() {
         return running == null
                 && (mutatedSinceBegin
-                        || (spaceAwaiting() > 0 && pinCount == 0)
+                        || (spaceAwaiting() > 0 && !frozen.hasPins())
                         || space.stepsToKeep() + 1 < map.capacity() / stepBlocks);
     }
 
@@ -343,6 +351,11 @@ public final class PageStore implements AutoCloseable {
      */
     public boolean ensureSpace(int operations, long bytes) {
         return supply.ensureSpace(operations, bytes);
+    }
+
+    /** A probe of the current state. */
+    public CacheProbe newProbe() {
+        return new CacheProbe(pages);
     }
 
     public PageCachePolicy pageCache() {
@@ -545,11 +558,7 @@ public final class PageStore implements AutoCloseable {
     }
 
     void unpin(long pinned) {
-        int at = 0;
-        while (pins[at] != pinned) {
-            at++;
-        }
-        System.arraycopy(pins, at + 1, pins, at, --pinCount - at);
+        frozen.unpin(pinned);
         releaseFreed();
         noteUseAtRest();
     }
@@ -580,16 +589,9 @@ public final class PageStore implements AutoCloseable {
     }
 
     private void releaseFreed() {
-        int count = 0;
-        frozen[count++] = durable.epoch;
-        if (running != null) {
-            frozen[count++] = running.meta.epoch;
-        }
-        System.arraycopy(pins, 0, frozen, count, pinCount);
-        count += pinCount;
-        Arrays.sort(frozen, 0, count);
-        freed.release(frozen, count);
-        values.releaseFreed(frozen, count);
+        int count = frozen.collect(durable.epoch, running == null ? FrozenEpochs.NONE : running.meta.epoch);
+        freed.release(frozen.sorted(), count);
+        values.releaseFreed(frozen.sorted(), count);
     }
 
     private void allocateMap(MetaPage meta) {

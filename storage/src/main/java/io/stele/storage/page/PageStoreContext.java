@@ -1,6 +1,7 @@
 package io.stele.storage.page;
 
 import io.stele.storage.file.DiskWrites;
+import io.stele.storage.page.layout.PageDescriptor;
 import java.util.Arrays;
 
 /** Options of a {@link PageStore}: geometry of the file and of its trees. Small values help the simulator find bugs. */
@@ -9,9 +10,9 @@ public final class PageStoreContext {
      * Keys longer than this are refused; a store of small blocks or regions refuses shorter ones, see
      * {@link PageStore#keyLengthMax()}.
      */
-    public static final int KEY_LENGTH_MAX = 32_500;
+    public static final int KEY_LENGTH_MAX = PageDescriptor.KEY_LENGTH_MAX;
     /** Values longer than this are refused; a store of small regions refuses shorter ones. */
-    public static final int VALUE_LENGTH_MAX = 33 * 1024 * 1024;
+    public static final int VALUE_LENGTH_MAX = PageDescriptor.VALUE_LENGTH_MAX;
     /** Number of trees in a store. */
     public static final int TREE_COUNT = PageDescriptor.TREE_COUNT;
     /** Bytes of caller state saved with each root. */

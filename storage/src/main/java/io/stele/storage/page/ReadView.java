@@ -1,5 +1,10 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.cursor.ExtentReader;
+import io.stele.storage.page.cursor.ScanReadAhead;
+import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,10 +1,17 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
-import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
+import static io.stele.storage.page.layout.PageDescriptor.BRANCH_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.TREE_COUNT;
 
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.SearchKey;
+import io.stele.storage.page.cursor.TreePath;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.MetaPage;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -43,7 +50,7 @@ final class Reclaimer {
         this.store = store;
         this.target = target;
         pages = store.pages();
-        probe = new CacheProbe(store);
+        probe = store.newProbe();
         packer = new LeafPacker(store);
         relocator = new Relocator(store, meta.regionBytes);
         removedBytes = meta.removedBytes;

@@ -1,9 +1,18 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.RUN_BLOCK;
-import static io.stele.storage.page.PageDescriptor.RUN_EPOCH;
-import static io.stele.storage.page.PageDescriptor.RUN_LENGTH;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_BLOCK;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_EPOCH;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_LENGTH;
 
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.cursor.TreePath;
+import io.stele.storage.page.cursor.ValueReference;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.SplitValue;
+import io.stele.storage.page.space.BlockMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Moves pages, overflow runs and extents from beyond the {@link ShrinkTarget} to lower places. */
@@ -26,7 +35,7 @@ final class Relocator {
         this.store = store;
         this.regionBytes = regionBytes;
         pages = store.pages();
-        probe = new CacheProbe(store);
+        probe = store.newProbe();
         map = store.map();
         values = store.values();
     }
@@ -155,7 +164,7 @@ final class Relocator {
     private void moveExtent(UnsafeBuffer b, int p, int index, long position) {
         ValueReference.read(pages, b, p, index, value);
         store.writeExtent(position, moved.wrap(value.buffer(), value.offset(), value.length()));
-        ValueReference.free(store, b, p, index);
+        TreeWriter.freeValue(store, b, p, index);
         ValueReference.pointAtExtent(
                 b, ValueReference.offset(b, p, index), position, pages.blockBytes(), store.epoch());
     }
@@ -164,7 +173,7 @@ final class Relocator {
         ValueReference.read(pages, b, p, index, value);
         int to = store.allocate(store.blocksFor(value.length()));
         pages.writeRun(to, value.buffer(), value.offset(), value.length());
-        ValueReference.free(store, b, p, index);
+        TreeWriter.freeValue(store, b, p, index);
         int ref = ValueReference.offset(b, p, index);
         b.putInt(ref + RUN_BLOCK, to);
         b.putLong(ref + RUN_EPOCH, store.epoch());

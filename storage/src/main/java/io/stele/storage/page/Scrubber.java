@@ -1,10 +1,19 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
-import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
+import static io.stele.storage.page.layout.PageDescriptor.BRANCH_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.TREE_COUNT;
 
+import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.NotCached;
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.SearchKey;
+import io.stele.storage.page.cursor.ValueReference;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -30,7 +39,7 @@ public final class Scrubber {
     public Scrubber(PageStore store) {
         this.store = store;
         pages = store.pages();
-        probe = new CacheProbe(store);
+        probe = store.newProbe();
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.space.BlockMap;
+
 /**
  * Where the pages and the values would end if they were packed together. Both need space for their live data, for the
  * data that checkpoints retain, and for their share of the expected growth.

@@ -1,10 +1,15 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
-import static io.stele.storage.page.PageDescriptor.PAGE_HEADER_BYTES;
-import static io.stele.storage.page.PageDescriptor.SLOT_CHILD;
+import static io.stele.storage.page.layout.PageDescriptor.BRANCH_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.layout.PageDescriptor.PAGE_HEADER_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.SLOT_CHILD;
 
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.PageGuard;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.cursor.TreePath;
+import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Removes empty pages, merges thin ones, trims leaves and lowers the root. Works on the path of the tree. */

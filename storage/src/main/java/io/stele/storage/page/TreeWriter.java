@@ -1,13 +1,24 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
-import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.PAGE_BLOCK;
-import static io.stele.storage.page.PageDescriptor.PAGE_CRC;
-import static io.stele.storage.page.PageDescriptor.PAGE_EPOCH;
-import static io.stele.storage.page.PageDescriptor.PAGE_HEADER_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.BRANCH_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.PAGE_BLOCK;
+import static io.stele.storage.page.layout.PageDescriptor.PAGE_CRC;
+import static io.stele.storage.page.layout.PageDescriptor.PAGE_EPOCH;
+import static io.stele.storage.page.layout.PageDescriptor.PAGE_HEADER_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_BLOCK;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_EPOCH;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_LENGTH;
 
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.PageGuard;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.access.SearchKey;
+import io.stele.storage.page.cursor.TreePath;
+import io.stele.storage.page.cursor.ValueReference;
+import io.stele.storage.page.layout.PageDescriptor;
+import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -459,5 +470,21 @@ final class TreeWriter {
             }
         }
         throw new AssertionError("no place to split");
+    }
+
+    /** Frees the space that an entry's value has outside its leaf, if it has any. */
+    static void freeValue(PageStore store, UnsafeBuffer b, int p, int index) {
+        if (!Page.isOverflow(b, p, index)) {
+            return;
+        }
+        int ref = ValueReference.offset(b, p, index);
+        int length = b.getInt(ref + RUN_LENGTH);
+        long bornEpoch = b.getLong(ref + RUN_EPOCH);
+        if (Page.isExtent(b, p, index)) {
+            store.values()
+                    .free(ValueReference.extentPosition(b, ref, store.pages().blockBytes()), length, bornEpoch);
+        } else {
+            store.free(b.getInt(ref + RUN_BLOCK), store.blocksFor(length), bornEpoch);
+        }
     }
 }

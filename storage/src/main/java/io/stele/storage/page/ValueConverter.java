@@ -1,5 +1,9 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.access.SearchKey;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
+
 /**
  * Moves long values that lie in pages or overflow runs into extents, in bounded steps on the node thread. They come
  * from an older format, or from a time when the disk had no room for another region. Between steps it holds only a key.

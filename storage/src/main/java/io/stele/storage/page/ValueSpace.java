@@ -1,7 +1,13 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.PageDescriptor.UNITS_PER_BLOCK;
+import static io.stele.storage.page.layout.PageDescriptor.UNITS_PER_BLOCK;
 
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.checkpoint.FreeMap;
+import io.stele.storage.page.space.BlockMap;
+import io.stele.storage.page.space.FreedRanges;
+import io.stele.storage.page.space.MaxTree;
+import io.stele.storage.page.space.ValueRegion;
 import java.util.Arrays;
 
 /**

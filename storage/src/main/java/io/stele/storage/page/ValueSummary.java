@@ -1,5 +1,7 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.layout.SplitValue;
 import org.agrona.MutableDirectBuffer;
 
 /** Derives the few bytes that a leaf keeps beside its reference to an extent, for readers that need no more. */

@@ -3,6 +3,8 @@ package io.stele.storage.page;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;

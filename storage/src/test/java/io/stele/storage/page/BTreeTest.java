@@ -3,6 +3,7 @@ package io.stele.storage.page;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.stele.storage.page.layout.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.layout.Slice;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.stele.storage.page;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.storage.page.checkpoint.Checkpoint;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;

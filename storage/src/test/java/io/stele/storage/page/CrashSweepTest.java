@@ -9,6 +9,7 @@ import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.checkpoint.Checkpoint;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.checkpoint.Checkpoint;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.PageCacheControl;
+import io.stele.storage.page.checkpoint.Checkpoint;
+import io.stele.storage.page.layout.Slice;
+import io.stele.storage.page.space.LeafRotation;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

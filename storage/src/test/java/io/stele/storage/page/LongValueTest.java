@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.layout.Slice;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

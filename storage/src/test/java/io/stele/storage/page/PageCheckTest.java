@@ -3,6 +3,9 @@ package io.stele.storage.page;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.cursor.TreePath;
+import io.stele.storage.page.layout.PageDescriptor;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.Consumer;

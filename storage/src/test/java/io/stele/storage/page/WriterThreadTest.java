@@ -13,6 +13,8 @@ import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.checkpoint.Checkpoint;
+import io.stele.storage.page.cursor.Cursor;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;

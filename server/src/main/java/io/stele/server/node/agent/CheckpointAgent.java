@@ -1,7 +1,7 @@
 package io.stele.server.node.agent;
 
 import io.stele.storage.file.StorageException;
-import io.stele.storage.page.Checkpoint;
+import io.stele.storage.page.checkpoint.Checkpoint;
 import io.stele.storage.wal.Wal;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;

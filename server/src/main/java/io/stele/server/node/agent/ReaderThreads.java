@@ -1,6 +1,6 @@
 package io.stele.server.node.agent;
 
-import io.stele.storage.page.PageCachePolicy;
+import io.stele.storage.page.io.PageCachePolicy;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;

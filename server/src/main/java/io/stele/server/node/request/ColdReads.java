@@ -1,7 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -3,7 +3,7 @@ package io.stele.server.node.request;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.PeerConnections;
-import io.stele.storage.page.Fetch;
+import io.stele.storage.page.io.Fetch;
 import io.stele.transport.client.ReplyPace;
 
 /** One reply that is being sent in slices. */

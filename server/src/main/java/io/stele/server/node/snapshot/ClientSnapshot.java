@@ -5,8 +5,8 @@ import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
-import io.stele.storage.page.Fetch;
-import io.stele.storage.page.Slice;
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.Slice;
 
 /** A snapshot as a long reply to a client, a piece in each slice. */
 public final class ClientSnapshot implements SlicedRead {

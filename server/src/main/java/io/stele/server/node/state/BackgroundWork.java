@@ -3,8 +3,8 @@ package io.stele.server.node.state;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.BackgroundBudget.Task;
-import io.stele.storage.page.Fetch;
 import io.stele.storage.page.PageStore;
+import io.stele.storage.page.io.Fetch;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 

@@ -1,0 +1,108 @@
+package io.stele.storage.page.access;
+
+import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.io.PageCachePolicy;
+
+/**
+ * Finds the blocks that an operation needs and the page cache lacks, without waiting for the disk. Node thread.
+ *
+ * <p>A probe runs lookups that change nothing. A lookup that meets an uncached block ends there, and a reader thread
+ * reads the block. The caller asks again when those reads have ended, and executes its operation once nothing is
+ * missing. The operation does not depend on its probe: a block that the probe overlooked, or that has been
+ * evicted since, only makes the node thread wait. A cursor that a probe has used must seek again.
+ *
+ * <p>When each kind of work is probed, and what happens while it waits:
+ *
+ * <ul>
+ *   <li>Get, read-only transaction, first slice of a list or label query: Before it begins. It is parked, then
+ *       authorized again, and reads the state of that moment. Later requests of its connection may overtake it.
+ *   <li>Later slices: Each; after a miss, eight slices' worth. The read keeps its revision.
+ *   <li>Log entry, also in a WAL replay: From its append on, up to 256 entries ahead. The reads overlap the fsync.
+ *       Entries apply in order, so later ones wait.
+ *   <li>Watch events from the history, previous values: Each batch. The watchers' cursor stays.
+ *   <li>Sweep, relocation, scrub: Each step. The task rests.
+ *   <li>Snapshot, backup, {@code HashKV}: About 4 MiB ahead ({@code ScanReadAhead}). The transfer pauses.
+ * </ul>
+ *
+ * <p>The reads of log entries go first, and clients take turns: see {@code ReadOrder}.
+ */
+public final class CacheProbe {
+    /** Then the operation runs and waits: it needs more blocks than stay cached, or a long chain of them. */
+    public static final int ROUNDS_MAX = 64;
+
+    private final Pages pages;
+    private final PageCachePolicy cache;
+
+    public CacheProbe(Pages pages) {
+        this.pages = pages;
+        cache = pages.cache();
+    }
+
+    /** Whether operations should be probed. While the store is warm they are not, and pay nothing. */
+    public boolean isCold() {
+        return cache.isCold();
+    }
+
+    /** Likewise for a long operation that began warm, and may have waited for the disk since. Costs a system call. */
+    public boolean hasTurnedCold() {
+        return !cache.isCold() && cache.sample();
+    }
+
+    /** A positive number. A page that a probe has found cached counts as cached until this number changes. */
+    public long generation() {
+        return cache.generation();
+    }
+
+    /** Returns true if the operation should run now, and false if it should wait for {@code fetch}. */
+    public boolean run(Fetch fetch, Runnable lookups) {
+        if (fetch.isWaiting()) {
+            return false;
+        }
+        if (!isCold() || fetch.roundCount >= ROUNDS_MAX || (fetch.roundCount > 0 && fetch.isComplete)) {
+            fetch.roundCount = 0;
+            return true;
+        }
+        boolean isCached = runAlways(fetch, lookups);
+        if (!isCached) {
+            cache.onMiss();
+        }
+        return isCached;
+    }
+
+    /** Probes a warm store too, and does not make it cold. */
+    public boolean runAlways(Fetch fetch, Runnable lookups) {
+        fetch.isComplete = true;
+        pages.residency().begin(fetch);
+        try {
+            attempt(lookups);
+        } finally {
+            pages.residency().end();
+            cache.reads().dispatch();
+        }
+        fetch.roundCount = fetch.isWaiting() ? fetch.roundCount + 1 : 0;
+        return !fetch.isWaiting();
+    }
+
+    /** Within a probe: runs a lookup on which the next ones do not depend. False if it ended at an uncached block. */
+    public boolean attempt(Runnable lookup) {
+        try {
+            lookup.run();
+            return true;
+        } catch (NotCached e) {
+            pages.residency().fetch().isComplete = false;
+            return false;
+        }
+    }
+
+    /** Within a probe: whether the operation has to wait anyway, so that it may as well look further ahead. */
+    public boolean hasMissed() {
+        Fetch fetch = pages.residency().fetch();
+        fetch.isComplete &= !fetch.isWaiting(); // the caller goes another way than the operation will
+        return fetch.isWaiting();
+    }
+
+    /** Within a probe: whether this round takes no more reads. */
+    public boolean isFull() {
+        return cache.reads().isFull(pages.residency().fetch()) && hasMissed();
+    }
+}

@@ -1,0 +1,13 @@
+package io.stele.storage.page.access;
+
+/** Ends a lookup of a {@link CacheProbe} at a block that is not cached. It never leaves the probe. */
+public final class NotCached extends RuntimeException {
+    @SuppressWarnings("StaticAssignmentOfThrowable") // it has no stack trace and no state
+    public static final NotCached INSTANCE = new NotCached();
+
+    private static final long serialVersionUID = 1;
+
+    private NotCached() {
+        super(null, null, false, false);
+    }
+}

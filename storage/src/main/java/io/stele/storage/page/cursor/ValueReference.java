@@ -1,0 +1,99 @@
+package io.stele.storage.page.cursor;
+
+import static io.stele.storage.page.layout.PageDescriptor.EXTENT_SUMMARY;
+import static io.stele.storage.page.layout.PageDescriptor.EXTENT_UNIT;
+import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_BLOCK;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_CRC;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_EPOCH;
+import static io.stele.storage.page.layout.PageDescriptor.RUN_LENGTH;
+import static io.stele.storage.page.layout.PageDescriptor.UNITS_PER_BLOCK;
+
+import io.stele.storage.page.access.NotCached;
+import io.stele.storage.page.access.Page;
+import io.stele.storage.page.access.Pages;
+import io.stele.storage.page.layout.Slice;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** The value of a verified leaf entry: in the leaf itself, or in the overflow run or extent that it refers to. */
+public final class ValueReference {
+    private ValueReference() {}
+
+    /** The offset of the entry's value, or of its reference. */
+    public static int offset(UnsafeBuffer b, int p, int index) {
+        return Page.value(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
+    }
+
+    /** The value's length, wherever it is. */
+    public static int length(UnsafeBuffer b, int p, int index) {
+        return Page.isOverflow(b, p, index)
+                ? b.getInt(offset(b, p, index) + RUN_LENGTH)
+                : Page.valueLength(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
+    }
+
+    public static long extentPosition(UnsafeBuffer b, int ref, int blockBytes) {
+        long unit = (long) b.getInt(ref + RUN_BLOCK) * UNITS_PER_BLOCK + b.getByte(ref + EXTENT_UNIT);
+        return unit * (blockBytes / UNITS_PER_BLOCK);
+    }
+
+    public static void pointAtExtent(UnsafeBuffer b, int ref, long position, int blockBytes, long epoch) {
+        b.putInt(ref + RUN_BLOCK, (int) (position / blockBytes));
+        b.putByte(ref + EXTENT_UNIT, (byte) (position % blockBytes / (blockBytes / UNITS_PER_BLOCK)));
+        b.putLong(ref + RUN_EPOCH, epoch);
+    }
+
+    /** Points at the value, verified. */
+    public static Slice read(Pages pages, UnsafeBuffer b, int p, int index, Slice into) {
+        int entry = Page.entry(b, p, LEAF_SLOT_BYTES, index);
+        int ref = Page.value(b, entry);
+        if (!Page.isOverflow(b, p, index)) {
+            return into.wrap(b, ref, Page.valueLength(b, entry));
+        }
+        if (pages.residency().isProbing() && !fetch(pages, b, p, index)) {
+            throw NotCached.INSTANCE;
+        }
+        int length = b.getInt(ref + RUN_LENGTH);
+        int crc = b.getInt(ref + RUN_CRC);
+        if (Page.isExtent(b, p, index)) {
+            return pages.readExtent(extentPosition(b, ref, pages.blockBytes()), length, crc, false, into);
+        }
+        int block = b.getInt(ref + RUN_BLOCK);
+        pages.checkRun(block, length, crc);
+        return into.wrap(pages.runBuffer(block, length), pages.offset(block), length);
+    }
+
+    /** Points at the value's summary, without reading the value; false if it has none. */
+    public static boolean readSummary(UnsafeBuffer b, int p, int index, Slice into) {
+        int entry = Page.entry(b, p, LEAF_SLOT_BYTES, index);
+        boolean exists = Page.isExtent(b, p, index) && Page.valueLength(b, entry) > EXTENT_SUMMARY;
+        if (exists) {
+            into.wrap(b, Page.value(b, entry) + EXTENT_SUMMARY, Page.valueLength(b, entry) - EXTENT_SUMMARY);
+        }
+        return exists;
+    }
+
+    /** Verifies a value outside its leaf that may have left the page cache, so that a read error counts as damage. */
+    public static void scrub(Pages pages, UnsafeBuffer b, int p, int index, Slice scratch) {
+        int ref = offset(b, p, index);
+        int length = b.getInt(ref + RUN_LENGTH);
+        int crc = b.getInt(ref + RUN_CRC);
+        if (Page.isExtent(b, p, index)) {
+            pages.readExtent(extentPosition(b, ref, pages.blockBytes()), length, crc, true, scratch);
+        } else {
+            pages.verifyRun(b.getInt(ref + RUN_BLOCK), length, crc);
+        }
+    }
+
+    /** In a probe: whether the value is cached; if not, requests it. */
+    public static boolean fetch(Pages pages, UnsafeBuffer b, int p, int index) {
+        if (!Page.isOverflow(b, p, index)) {
+            return true;
+        }
+        int ref = offset(b, p, index);
+        boolean isExtent = Page.isExtent(b, p, index);
+        long position = isExtent
+                ? extentPosition(b, ref, pages.blockBytes())
+                : (long) b.getInt(ref + RUN_BLOCK) * pages.blockBytes();
+        return pages.fetchValue(position, b.getInt(ref + RUN_LENGTH), isExtent);
+    }
+}

@@ -1,0 +1,206 @@
+package io.stele.storage.page.io;
+
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.concurrent.Executor;
+
+/**
+ * Everything that depends on whether the page file is in the kernel's page cache. The store turns cold when the node
+ * thread has had to wait for the disk. Operations are then {@linkplain CacheProbe probed} before they run, and free
+ * blocks are overwritten instead of read. It is warm again once probes have long missed nothing. Node thread.
+ */
+public final class PageCachePolicy {
+    /** The reads that run at once, and so the reader threads that are needed. */
+    public static final int READS_MAX = 32;
+
+    /** Probing this many cached blocks takes about as long as a few disk reads. */
+    public static final int HITS_UNTIL_WARM = 20_000;
+
+    private static final long SAMPLE_INTERVAL_NS = 1_000_000;
+
+    /** A cold store's probes find its misses. */
+    private static final long COLD_SAMPLE_INTERVAL_NS = 10_000_000;
+
+    private static final long REPORTED_COLD_NS = 1_000_000_000;
+    private static final long GENERATION_NS = 50_000_000;
+    private static final int CACHED_PAGES_MAX = 1024;
+    /** Short, because the length of a write sets the size of its folios, and a store dirties a whole folio. */
+    private static final int ZEROS_BYTES = 8 * 1024;
+
+    private final PageFile file;
+    private final int blockBytes;
+    private final int regionBlocks;
+    /**
+     * Not written since the file was opened, or since the store was last cold. Such a block may not be cached, and the
+     * disk may be unable to read it.
+     */
+    private final BitSet untouched = new BitSet();
+    /** Regions that held values. Their folios are too large for pages. */
+    private final BitSet formerValueRegions = new BitSet();
+
+    private final BitSet evicted = new BitSet();
+    private final ReadQueue reads;
+    private final ScanBuffers scanBuffers = new ScanBuffers();
+    /** Pages that a probe has found cached, each with its generation. Saves system calls for the branches. */
+    private final long[] cachedPages = new long[CACHED_PAGES_MAX];
+
+    private ByteBuffer zeros;
+    private long generation = 1;
+    private long generationNs;
+    private long cycleNs;
+    private long sampledNs;
+    private long blockingReads;
+    private long missedNs;
+    private int hitsLeft;
+
+    public PageCachePolicy(PageFile file) {
+        this.file = file;
+        reads = new ReadQueue(file);
+        blockBytes = file.meta().blockBytes;
+        regionBlocks = file.meta().regionBytes / blockBytes;
+        markAllUntouched();
+    }
+
+    /** Sets the reader threads. A store without them is never cold: its callers wait for the disk themselves. */
+    public void readers(Executor readers) {
+        reads.readers(readers);
+    }
+
+    /** Call at the start of each duty cycle. Ends the waits whose reads have ended. */
+    public void poll(long nowNs) {
+        cycleNs = nowNs;
+        if (Math.abs(nowNs - generationNs) >= GENERATION_NS) {
+            generationNs = nowNs;
+            generation++;
+        }
+        if (Math.abs(nowNs - sampledNs) >= (isCold() ? COLD_SAMPLE_INTERVAL_NS : SAMPLE_INTERVAL_NS)) {
+            sampledNs = nowNs;
+            sample();
+        }
+        if (!reads.isEmpty()) {
+            reads.collect();
+        }
+    }
+
+    /** Ends all waits. Must precede closing a store whose waiters live on. */
+    public void abandonReads() {
+        reads.abandon();
+    }
+
+    /** Whether operations are probed before they run; any thread. */
+    public boolean isCold() {
+        return file.isCold();
+    }
+
+    /** Whether an operation has needed the disk within the last second. */
+    public boolean hasMissedLately() {
+        return isCold() && cycleNs - missedNs < REPORTED_COLD_NS;
+    }
+
+    /** Whether reads are queued or running. */
+    public boolean isReading() {
+        return !reads.isEmpty();
+    }
+
+    /** The reads that were handed to reader threads since the store was opened. */
+    public long readCount() {
+        return reads.readCount();
+    }
+
+    public ScanBuffers scanBuffers() {
+        return scanBuffers;
+    }
+
+    public ReadQueue reads() {
+        return reads;
+    }
+
+    /** Turns cold if this thread has waited for the disk since the last sample; returns whether the store is cold. */
+    public boolean sample() {
+        long count = reads.hasReaders() ? file.blockingReads() : 0;
+        if (count != blockingReads) {
+            blockingReads = count;
+            generation++;
+            onMiss();
+        }
+        return isCold();
+    }
+
+    public void onMiss() {
+        hitsLeft = HITS_UNTIL_WARM;
+        missedNs = cycleNs;
+        file.cold(true);
+    }
+
+    public void onHit() {
+        if (hitsLeft > 0 && --hitsLeft == 0) {
+            file.cold(false);
+            markAllUntouched(); // probes see only blocks in use, so they say nothing about the free ones
+        }
+    }
+
+    private void markAllUntouched() {
+        untouched.set(0, file.stepCount() * file.stepBlocks());
+    }
+
+    public long generation() {
+        return generation;
+    }
+
+    /** Whether {@link #onCached} was called for the page lately, and the node has not waited for the disk since. */
+    public boolean wasCached(int block) {
+        return cachedPages[block % CACHED_PAGES_MAX] == (generation << Integer.SIZE | block);
+    }
+
+    public void onCached(int block) {
+        cachedPages[block % CACHED_PAGES_MAX] = generation << Integer.SIZE | block;
+    }
+
+    public void onValuesLeft(int region) {
+        formerValueRegions.set(region);
+    }
+
+    /**
+     * Must precede the first store through the mapping to blocks that were free. Such a store reads the block first,
+     * which waits for the disk if it is not cached, and ends the process if it is unreadable. Writing zeros over the
+     * block avoids the read.
+     */
+    public void prepareForStores(int block, int count) {
+        int region = block / regionBlocks;
+        if (formerValueRegions.get(region)) {
+            formerValueRegions.clear(region);
+            file.evict(region);
+            evicted.set(region * regionBlocks, (region + 1) * regionBlocks);
+        }
+        int group = block & -Long.SIZE; // one system call for 64 blocks; the file ends with a whole group
+        if (untouched.get(block) && file.isCached(group, Long.SIZE)) {
+            untouched.clear(group, group + Long.SIZE);
+        }
+        boolean isUntouched = take(untouched, block, count);
+        if (take(evicted, block, count) || ((isUntouched || isCold()) && !file.isCached(block, count))) {
+            overwrite(block, count);
+        }
+    }
+
+    /** Clears the blocks' bits; whether any was set. */
+    private static boolean take(BitSet blocks, int block, int count) {
+        boolean isSet = false;
+        for (int i = block; i < block + count && !isSet; i++) {
+            isSet = blocks.get(i);
+        }
+        if (isSet) {
+            blocks.clear(block, block + count);
+        }
+        return isSet;
+    }
+
+    private void overwrite(int block, int count) {
+        if (zeros == null) {
+            zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
+        }
+        long end = (long) (block + count) * blockBytes;
+        for (long position = (long) block * blockBytes; position < end; position += ZEROS_BYTES) {
+            file.write(position, zeros.clear().limit((int) Math.min(ZEROS_BYTES, end - position)));
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The byte layout of the page file, its roots, and views of stored bytes. */
+package io.stele.storage.page.layout;
