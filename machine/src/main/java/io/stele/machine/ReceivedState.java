@@ -51,7 +51,7 @@ public final class ReceivedState {
         keys = store.tree(TreeIds.KEYS);
     }
 
-    /** Like {@link StateMachine#useFormatOf}, but the store and this check share one pass over each value. */
+    /** Has the store write the newest page format of the level. It shares one pass over each value with this check. */
     public void useFormatOf(int featureLevel) {
         if (featureLevel >= FeatureLevel.VALUE_EXTENTS) {
             store.tree(TreeIds.REVISIONS).useExtents(summary);

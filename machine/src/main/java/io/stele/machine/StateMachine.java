@@ -15,7 +15,6 @@ import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.kv.OperationCounts;
 import io.stele.machine.kv.RecentCompactions;
 import io.stele.machine.kv.ReplyEncoder;
-import io.stele.machine.kv.VersionSummary;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
@@ -88,13 +87,6 @@ public final class StateMachine implements MachineView {
     /** The feature level of the state in a store; throws UnsupportedVersionException if this build cannot read it. */
     public static int featureLevel(PageStore store) {
         return new MachineMetadata(store.userMetadata()).featureLevel();
-    }
-
-    /** Has a store that is being filled write the newest page format that its feature level allows. */
-    public static void useFormatOf(int featureLevel, PageStore store) {
-        if (featureLevel >= FeatureLevel.VALUE_EXTENTS) {
-            VersionSummary.useExtents(store);
-        }
     }
 
     @Override

@@ -114,7 +114,7 @@ public final class KeySpace {
         return appendedBytes;
     }
 
-    /** Like {@link VersionSummary#useExtents}, with a summary that shares its pass over a value with {@link #put}. */
+    /** From now on the store keeps long versions in extents. The state must be at feature level 3. */
     public void useExtents() {
         revisions.useExtents(summary);
     }

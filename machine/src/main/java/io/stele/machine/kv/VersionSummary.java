@@ -5,9 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.StateDigest;
-import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.PageStore;
 import io.stele.storage.page.ValueSummary;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
@@ -34,11 +32,6 @@ public final class VersionSummary implements ValueSummary {
 
     private final long[] hashes = new long[2];
     private boolean hasHashed;
-
-    /** From now on the store keeps long versions in extents. The state must be at feature level 3. */
-    public static void useExtents(PageStore store) {
-        store.tree(TreeIds.REVISIONS).useExtents(new VersionSummary());
-    }
 
     @Override
     public int write(Slice key, SplitValue value, MutableDirectBuffer into) {

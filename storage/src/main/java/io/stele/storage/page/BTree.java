@@ -343,18 +343,6 @@ public final class BTree {
     /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. Logarithmic. */
     public long countRange(
             DirectBuffer from, int fromOffset, int fromLength, DirectBuffer to, int toOffset, int toLength) {
-        return countRange(cursor, root, from, fromOffset, fromLength, to, toOffset, toLength);
-    }
-
-    static long countRange(
-            Cursor cursor,
-            TreeRoot root,
-            DirectBuffer from,
-            int fromOffset,
-            int fromLength,
-            DirectBuffer to,
-            int toOffset,
-            int toLength) {
         long before = cursor.rank(from, fromOffset, fromLength);
         long end = to == null ? root.weight : cursor.rank(to, toOffset, toLength);
         return Math.max(0, end - before);

@@ -19,7 +19,6 @@ public final class ReadView implements AutoCloseable {
     private final Pages pages;
     private final TreeRoot[] trees;
     private final UnsafeBuffer userMetadata;
-    private final Cursor[] countCursors;
     private ScanReadAhead readAhead;
     private boolean closed;
 
@@ -29,7 +28,6 @@ public final class ReadView implements AutoCloseable {
         this.pages = pages;
         this.trees = trees;
         this.userMetadata = userMetadata;
-        this.countCursors = new Cursor[trees.length];
     }
 
     public Cursor cursor(int treeId) {
@@ -63,29 +61,8 @@ public final class ReadView implements AutoCloseable {
         return readAhead;
     }
 
-    /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. */
-    public long countRange(
-            int treeId,
-            DirectBuffer from,
-            int fromOffset,
-            int fromLength,
-            DirectBuffer to,
-            int toOffset,
-            int toLength) {
-        if (countCursors[treeId] == null) {
-            countCursors[treeId] = cursor(treeId);
-        }
-        return BTree.countRange(
-                countCursors[treeId], trees[treeId], from, fromOffset, fromLength, to, toOffset, toLength);
-    }
-
     public long entryCount(int treeId) {
         return trees[treeId].entryCount;
-    }
-
-    /** Counted entries of a whole tree. */
-    public long countedEntries(int treeId) {
-        return trees[treeId].weight;
     }
 
     /** The caller's metadata at the time of the pin. */

@@ -247,10 +247,6 @@ public final class Wal implements AutoCloseable {
         return appendedPosition.get();
     }
 
-    public long appendedIndex() {
-        return entries.lastIndex();
-    }
-
     /** Index of the last entry; that of the entry before the first if there is none. */
     public long lastIndex() {
         return entries.lastIndex();

@@ -64,7 +64,6 @@ final class WalDescriptor {
 
     static final int SEGMENT_LENGTH_MIN = 4096;
     static final int SEGMENT_LENGTH_MAX = 1 << 29;
-    static final long GENERATION_MAX = 1L << 32;
 
     static final byte KIND_BASE = 1;
     static final byte KIND_ENTRY = 2;

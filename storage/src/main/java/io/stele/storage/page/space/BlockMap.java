@@ -166,10 +166,6 @@ public final class BlockMap {
         return isSet(live, block);
     }
 
-    boolean isUsed(int block) {
-        return isSet(used, block);
-    }
-
     /** First block after the last group of 64 that has used ones. */
     public int usedEnd() {
         int word = wordCount() - 1;
