@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's native client protocol, version 2. This file is its specification.
+  Stele's native client protocol, version 3. This file is its specification.
 
   BYTES. Over TCP, all integers little endian.
 
@@ -127,6 +127,10 @@
   REPLIES all start alike: correlationId, revision, raftTerm, flags. `revision` is the key space's revision when the
   reply was made, 0 where it does not apply.
 
+  TRACING (version 3). A request frame may end with one TraceContext, after all parts of the request. It counts towards
+  the frame limit. The network layer removes it, so it is never replicated. Its block never grows.
+        | PutRequest TraceContext{traceId, spanId}       ====> |
+
   CHANGES. Fields are appended to blocks with sinceVersion; nothing is moved or removed. Receivers skip what they do
   not know at the end of a block. New messages are sent only to a peer whose hello has a high enough version.
   ServerHello.wireVersion is the lower of the two sides' versions. A message's semanticType says where it may appear; see
@@ -135,7 +139,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.codec"
                    id="7379"
-                   version="2"
+                   version="3"
                    semanticVersion="0.1"
                    description="Stele's native client protocol"
                    byteOrder="littleEndian">
@@ -369,6 +373,12 @@
     </sbe:message>
     <sbe:message name="SetCredentials" id="5" semanticType="HANDSHAKE" sinceVersion="2" description="Replaces the connection's token for the requests that follow; no reply">
         <data name="credentials" id="1" type="varBytes" description="Authentication token; empty: none"/>
+    </sbe:message>
+    <sbe:message name="TraceContext" id="8" semanticType="HANDSHAKE" sinceVersion="3" description="The caller's span, as in W3C's traceparent; last message of a request frame">
+        <field name="traceIdHigh" id="1" type="int64" description="The first 16 hexadecimal digits of the trace ID"/>
+        <field name="traceIdLow" id="2" type="int64" description="The other 16; if all 32 are 0, the message is ignored"/>
+        <field name="spanId" id="3" type="int64" description="The caller's span; if 0, the message is ignored"/>
+        <field name="sampled" id="4" type="uint8" description="1: the caller records this trace"/>
     </sbe:message>
     <sbe:message name="PingRequest" id="4" semanticType="REQUEST" description="Checks that the connection is alive; answered by the network layer">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client"/>

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import io.stele.transport.TraceParent;
 import java.util.Objects;
 
 /**
@@ -10,8 +11,15 @@ import java.util.Objects;
  * @param address the client's {@code host:port}, or {@code unix} for a Unix domain socket
  * @param isPeerPort whether the request arrived on the peer port
  * @param hasCertificate whether the client has presented a verified certificate, even one that names no user
+ * @param trace the span that the request continues, or null
  */
-public record Caller(String token, String certificateName, String address, boolean isPeerPort, boolean hasCertificate) {
+public record Caller(
+        String token,
+        String certificateName,
+        String address,
+        boolean isPeerPort,
+        boolean hasCertificate,
+        TraceParent trace) {
     public static final Caller ANONYMOUS = new Caller("", "", "", false);
 
     /** The member's own health and metrics endpoints. No connection has this address. */
@@ -27,13 +35,26 @@ public record Caller(String token, String certificateName, String address, boole
         this(token, certificateName, address, isPeerPort, !certificateName.isEmpty());
     }
 
+    public Caller(String token, String certificateName, String address, boolean isPeerPort, boolean hasCertificate) {
+        this(token, certificateName, address, isPeerPort, hasCertificate, null);
+    }
+
     public boolean isProbe() {
         return address.equals(PROBE.address) && equals(PROBE); // a quick test first, since this runs for every request
     }
 
     /** This caller with another token; this instance if the token is the same. */
     public Caller withToken(String value) {
-        return token.equals(value) ? this : new Caller(value, certificateName, address, isPeerPort, hasCertificate);
+        return token.equals(value)
+                ? this
+                : new Caller(value, certificateName, address, isPeerPort, hasCertificate, trace);
+    }
+
+    /** This caller in another span, or with null in none; this instance if that changes nothing. */
+    public Caller withTrace(TraceParent value) {
+        return Objects.equals(trace, value)
+                ? this
+                : new Caller(token, certificateName, address, isPeerPort, hasCertificate, value);
     }
 
     /** Omits the token, which must not reach a log. */
@@ -50,11 +71,12 @@ public record Caller(String token, String certificateName, String address, boole
                 && certificateName.equals(caller.certificateName)
                 && address.equals(caller.address)
                 && isPeerPort == caller.isPeerPort
-                && hasCertificate == caller.hasCertificate;
+                && hasCertificate == caller.hasCertificate
+                && Objects.equals(trace, caller.trace);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(token, certificateName, address, isPeerPort, hasCertificate);
+        return Objects.hash(token, certificateName, address, isPeerPort, hasCertificate, trace);
     }
 }

@@ -14,6 +14,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.TraceParent;
+import io.stele.transport.TracedFrame;
 import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingRequestDecoder;
@@ -373,7 +375,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             return true;
         }
         GoodbyeReason verdict = RequestFrame.check(view, 0, length);
-        if (verdict != GoodbyeReason.CLOSING) {
+        boolean hasContext = verdict != GoodbyeReason.CLOSING;
+        if (hasContext && !TracedFrame.isValid(view, length)) {
             goodbye(verdict, "a frame of " + length + " bytes is not a valid request");
             return true;
         }
@@ -386,7 +389,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         } else if (requestCount - egress.replyCount() >= context.inFlightMax) {
             pause();
             return false;
-        } else if (!offer(length)) {
+        } else if (!offer(length, hasContext)) {
             pause();
             loop.block(this);
             return false;
@@ -444,9 +447,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         });
     }
 
-    private boolean offer(int length) {
-        boolean isQueued = link.ingress().offerRequest(id, isCallerQueued ? null : caller, lastReadNs, view, 0, length);
-        isCallerQueued |= isQueued;
+    private boolean offer(int frameLength, boolean hasContext) {
+        int length = hasContext ? frameLength - TracedFrame.CONTEXT_LENGTH : frameLength;
+        TraceParent trace = hasContext && context.isTracing ? TracedFrame.parent(view, frameLength) : null;
+        Caller newCaller = isCallerQueued && trace == null ? null : caller.withTrace(trace);
+        boolean isQueued = link.ingress().offerRequest(id, newCaller, lastReadNs, view, 0, length);
+        isCallerQueued = (isCallerQueued || isQueued) && trace == null; // the next request must not inherit a trace
         return isQueued;
     }
 

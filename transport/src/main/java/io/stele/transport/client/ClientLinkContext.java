@@ -49,6 +49,7 @@ public final class ClientLinkContext {
     long spinNs;
     int requestBytesMax = 1536 * 1024;
     GoodbyeListener goodbyes = (reason, remote, text) -> {};
+    boolean isTracing;
     int connectionsMax = CONNECTIONS_MAX_DEFAULT;
     int socketsMax = Integer.MAX_VALUE;
     int connectionsPerAddressMax;
@@ -178,6 +179,12 @@ public final class ClientLinkContext {
     /** The listener for connections that the server closes. */
     public ClientLinkContext goodbyes(GoodbyeListener value) {
         goodbyes = value;
+        return this;
+    }
+
+    /** Whether {@link Caller#trace} is filled in. Otherwise the trace contexts that clients send are ignored. */
+    public ClientLinkContext tracing(boolean value) {
+        isTracing = value;
         return this;
     }
 

@@ -31,6 +31,11 @@ public interface LocalLink {
         return true;
     }
 
+    /** Whether the node uses {@link Caller#trace}. Thread-safe. */
+    default boolean isTracing() {
+        return false;
+    }
+
     /** The member's memory budget, which all threads share. */
     MemoryBudget memory();
 }

@@ -324,6 +324,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     @Override
+    public boolean isTracing() {
+        return context.isTracing;
+    }
+
+    @Override
     public boolean requiresAuthentication() {
         return requiresAuthentication;
     }

@@ -1,11 +1,22 @@
 package io.stele.transport.dial;
 
+import io.stele.transport.TraceParent;
+import io.stele.transport.TracedFrame;
 import org.agrona.DirectBuffer;
 
 /** The client's side of one open connection. Any thread may call it. */
 public interface ServerConnection {
     /** Sends one request frame with this correlation id. Returns a SendResult. */
     int send(DirectBuffer request, int offset, int length, long correlationId);
+
+    /** Likewise for a request that continues a span. A server that is too old for that gets the request alone. */
+    default int send(DirectBuffer request, int offset, int length, long correlationId, TraceParent parent) {
+        if (wireVersion() < TracedFrame.SCHEMA_VERSION_MIN) {
+            return send(request, offset, length, correlationId);
+        }
+        DirectBuffer frame = TracedFrame.of(request, offset, length, parent);
+        return send(frame, 0, frame.capacity(), correlationId);
+    }
 
     /** The schema version that both ends support; 1 has no authentication. */
     int wireVersion();

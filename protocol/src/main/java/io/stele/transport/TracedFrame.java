@@ -1,0 +1,46 @@
+package io.stele.transport;
+
+import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.TraceContextDecoder;
+import io.stele.transport.codec.TraceContextEncoder;
+import org.agrona.DirectBuffer;
+
+/** A request frame that ends with a {@code TraceContext} message. */
+public final class TracedFrame {
+    /** A server of an older version ends the connection at such a frame. */
+    public static final int SCHEMA_VERSION_MIN = 3;
+
+    public static final int CONTEXT_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + TraceContextEncoder.BLOCK_LENGTH;
+
+    private TracedFrame() {}
+
+    /** Returns a copy of the request with the context appended. */
+    public static DirectBuffer of(DirectBuffer request, int offset, int length, TraceParent parent) {
+        HeapBuffer frame = new HeapBuffer(new byte[length + CONTEXT_LENGTH]);
+        request.getBytes(offset, frame.byteArray(), 0, length);
+        new TraceContextEncoder()
+                .wrapAndApplyHeader(frame, length, new MessageHeaderEncoder())
+                .traceIdHigh(parent.traceIdHigh())
+                .traceIdLow(parent.traceIdLow())
+                .spanId(parent.spanId())
+                .sampled((short) (parent.isSampled() ? 1 : 0));
+        return frame;
+    }
+
+    /** Whether the first {@code length} bytes are exactly one well-formed request and a context. */
+    public static boolean isValid(DirectBuffer frame, int length) {
+        int requestLength = length - CONTEXT_LENGTH;
+        return RequestFrame.check(frame, 0, requestLength) == GoodbyeReason.CLOSING
+                && RequestFrame.templateId(frame, requestLength) == TraceContextDecoder.TEMPLATE_ID
+                && MessageSequence.measure(frame, requestLength, length) == CONTEXT_LENGTH;
+    }
+
+    /** The context of a valid frame; null if it names no span. */
+    public static TraceParent parent(DirectBuffer frame, int length) {
+        TraceContextDecoder context = new TraceContextDecoder()
+                .wrapAndApplyHeader(frame, length - CONTEXT_LENGTH, new MessageHeaderDecoder());
+        return TraceParent.of(context.traceIdHigh(), context.traceIdLow(), context.spanId(), context.sampled() == 1);
+    }
+}
