@@ -4,6 +4,7 @@ import io.stele.transport.PasswordHash;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.PermissionType;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,9 +16,20 @@ import java.util.concurrent.CompletableFuture;
 public final class AuthClient {
 
     private final SteleClient client;
+    private final CallOptions callOptions;
 
     AuthClient(SteleClient client) {
+        this(client, CallOptions.DEFAULT);
+    }
+
+    private AuthClient(SteleClient client, CallOptions callOptions) {
         this.client = client;
+        this.callOptions = callOptions;
+    }
+
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    public AuthClient withTimeout(Duration timeout) {
+        return new AuthClient(client, callOptions.withTimeout(timeout));
     }
 
     /** Returns whether authentication is enabled, and the auth revision. */
@@ -27,7 +39,7 @@ public final class AuthClient {
 
     /** Checks a password and returns a token for {@link ClientContext#token}. This client's user does not change. */
     public CompletableFuture<String> authenticate(String user, String password) {
-        return client.start(login(user, password));
+        return client.start(login(user, password), callOptions);
     }
 
     Call<String> login(String user, String password) {
@@ -133,6 +145,6 @@ public final class AuthClient {
     }
 
     private CompletableFuture<AuthResult> start(byte[] request, boolean isWrite) {
-        return client.start(Call.of(client, request, isWrite, ReplyReader::auth));
+        return client.start(Call.of(client, request, isWrite, ReplyReader::auth), callOptions);
     }
 }

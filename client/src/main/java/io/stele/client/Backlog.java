@@ -1,6 +1,8 @@
 package io.stele.client;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -9,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * capacity, and then wakes their callers, so no caller polls and none has to be scheduled for the queue to move.
  *
  * <p>Keep-alives go first, then retries, then new requests. The timeout of a new request does not run while requests
- * ahead of it succeed, as if the caller had waited for a semaphore.
+ * ahead of it succeed, as if the caller had waited for a semaphore. A timeout that was set for the call always runs.
  */
 final class Backlog {
     /** A queued request. The latch {@code left} opens when the request leaves the queue. */
@@ -26,7 +28,10 @@ final class Backlog {
 
     private final AtomicInteger drainsAsked = new AtomicInteger();
     private volatile boolean hasProgressed;
-    private long progressNs;
+    private volatile long progressNs;
+
+    /** Whether a queued call may have its own timeout, so that the deadlines are not in the order of the queue. */
+    private boolean hasMixedTimeouts;
 
     Backlog(Dispatcher dispatcher, Scheduler scheduler, long timeoutNs) {
         this.scheduler = scheduler;
@@ -41,8 +46,11 @@ final class Backlog {
 
     /** Queues a request. The result opens when the request has been sent or has failed. */
     synchronized CountDownLatch add(Call<?> call, boolean isNew) {
-        Entry entry = new Entry(call, isNew && !call.hasPriority, new CountDownLatch(1));
-        count.incrementAndGet();
+        Entry entry = new Entry(call, isNew && !call.hasPriority && !call.hasOwnTimeout(), new CountDownLatch(1));
+        if (count.getAndIncrement() == 0) {
+            hasMixedTimeouts = false;
+        }
+        hasMixedTimeouts |= call.hasOwnTimeout();
         if (call.hasPriority) {
             retries.addFirst(entry);
         } else {
@@ -91,22 +99,50 @@ final class Backlog {
 
     private boolean drain(ArrayDeque<Entry> queue, boolean hasCapacity, long nowNs) {
         for (Entry entry = poll(queue); entry != null; entry = poll(queue)) {
-            Call<?> call = entry.call;
-            if (entry.isNew && progressNs + timeoutNs - call.deadlineNs > 0) {
-                call.deadlineNs = progressNs + timeoutNs;
-            }
-            if (call.isOver(nowNs) && !dispatcher.isClosed && dispatcher.isConnected()) {
-                Dispatcher.refuse(call);
-            } else if (dispatcher.isClosed || call.isOver(nowNs)) {
-                dispatcher.giveUp(call);
-            } else if (!hasCapacity || !dispatcher.dispatch(call)) {
+            if (isOver(entry, nowNs) || dispatcher.isClosed) {
+                fail(entry.call);
+            } else if (!hasCapacity || !dispatcher.dispatch(entry.call)) {
                 putBack(queue, entry);
                 return false;
             }
-            count.decrementAndGet();
-            entry.left.countDown();
+            onLeft(entry);
         }
         return hasCapacity;
+    }
+
+    /** Fails the overdue requests that {@link #drain} does not reach, behind one with a later deadline. */
+    void expire(long nowNs) {
+        List<Entry> overdue = new ArrayList<>();
+        synchronized (this) {
+            if (hasMixedTimeouts) {
+                retries.removeIf(entry -> isOver(entry, nowNs) && overdue.add(entry));
+                arrivals.removeIf(entry -> isOver(entry, nowNs) && overdue.add(entry));
+            }
+        }
+        for (Entry entry : overdue) {
+            fail(entry.call);
+            onLeft(entry);
+        }
+    }
+
+    private boolean isOver(Entry entry, long nowNs) {
+        if (entry.isNew && progressNs + timeoutNs - entry.call.deadlineNs > 0) {
+            entry.call.deadlineNs = progressNs + timeoutNs;
+        }
+        return entry.call.isOver(nowNs);
+    }
+
+    private void fail(Call<?> call) {
+        if (!dispatcher.isClosed && dispatcher.isConnected()) {
+            Dispatcher.refuse(call);
+        } else {
+            dispatcher.giveUp(call);
+        }
+    }
+
+    private void onLeft(Entry entry) {
+        count.decrementAndGet();
+        entry.left.countDown();
     }
 
     private synchronized Entry poll(ArrayDeque<Entry> queue) {

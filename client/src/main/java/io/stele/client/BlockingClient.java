@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.codec.ErrorCode;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +16,21 @@ import java.util.stream.Stream;
 public final class BlockingClient {
     private final ClientView client;
 
+    /** Null for the client's request timeout. */
+    private final Duration timeout;
+
     BlockingClient(ClientView client) {
+        this(client, null);
+    }
+
+    private BlockingClient(ClientView client, Duration timeout) {
         this.client = client;
+        this.timeout = timeout;
+    }
+
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    public BlockingClient withTimeout(Duration value) {
+        return new BlockingClient(client, Objects.requireNonNull(value));
     }
 
     /**
@@ -59,85 +73,97 @@ public final class BlockingClient {
     }
 
     public PutResult put(String key, String value) {
-        return await(client.kv().put(key, value));
+        return await(kv().put(key, value));
     }
 
     public PutResult put(Bytes key, Bytes value) {
-        return await(client.kv().put(key, value));
+        return await(kv().put(key, value));
     }
 
     public PutResult put(Bytes key, Bytes value, PutOptions options) {
-        return await(client.kv().put(key, value, options));
+        return await(kv().put(key, value, options));
     }
 
     public GetResult get(String key) {
-        return await(client.kv().get(key));
+        return await(kv().get(key));
     }
 
     public GetResult get(Bytes key) {
-        return await(client.kv().get(key));
+        return await(kv().get(key));
     }
 
     public GetResult get(Bytes key, GetOptions options) {
-        return await(client.kv().get(key, options));
+        return await(kv().get(key, options));
     }
 
     /** Reads the first page now, and each further one when an iteration reaches it. See {@link KvClient#page}. */
     public Iterable<Page> pages(Bytes key, GetOptions options) {
-        Page first = await(client.kv().page(key, options));
+        Page first = await(kv().page(key, options));
         return () -> Stream.iterate(first, Objects::nonNull, page -> page.hasNext() ? await(page.next()) : null)
                 .iterator();
     }
 
     public DeleteResult delete(String key) {
-        return await(client.kv().delete(key));
+        return await(kv().delete(key));
     }
 
     public DeleteResult delete(Bytes key) {
-        return await(client.kv().delete(key));
+        return await(kv().delete(key));
     }
 
     public DeleteResult delete(Bytes key, DeleteOptions options) {
-        return await(client.kv().delete(key, options));
+        return await(kv().delete(key, options));
     }
 
     public TxnResult commit(Op.Txn txn) {
-        return await(client.kv().commit(txn));
+        return await(kv().commit(txn));
     }
 
     public CompactResult compact(long revision, boolean physical) {
-        return await(client.kv().compact(revision, physical));
+        return await(kv().compact(revision, physical));
     }
 
     public IndexResult createIndex(IndexDefinition index) {
-        return await(client.index().create(index));
+        return await(index().create(index));
     }
 
     public IndexResult awaitIndexReady(String name) {
-        return await(client.index().awaitReady(name));
+        return await(index().awaitReady(name));
     }
 
     public IndexResult listIndexes() {
-        return await(client.index().list());
+        return await(index().list());
     }
 
     public IndexResult dropIndex(String name) {
-        return await(client.index().drop(name));
+        return await(index().drop(name));
     }
 
     public LeaseGrantResult grant(long ttl) {
-        return await(client.lease().grant(ttl));
+        return await(lease().grant(ttl));
     }
 
     public LeaseRevokeResult revoke(long leaseId) {
-        return await(client.lease().revoke(leaseId));
+        return await(lease().revoke(leaseId));
     }
 
     public LeaseKeepAliveResult keepAliveOnce(long leaseId) {
-        return await(client.lease().keepAliveOnce(leaseId));
+        return await(lease().keepAliveOnce(leaseId));
     }
 
     public LeaseTimeToLiveResult timeToLive(long leaseId, boolean keys) {
-        return await(client.lease().timeToLive(leaseId, keys));
+        return await(lease().timeToLive(leaseId, keys));
+    }
+
+    private KvClient kv() {
+        return timeout == null ? client.kv() : client.kv().withTimeout(timeout);
+    }
+
+    private LeaseClient lease() {
+        return timeout == null ? client.lease() : client.lease().withTimeout(timeout);
+    }
+
+    private IndexClient index() {
+        return timeout == null ? client.index() : client.index().withTimeout(timeout);
     }
 }

@@ -6,9 +6,11 @@ import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.MessageTable;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.TimingsFlag;
+import io.stele.transport.TracedFrame;
 import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.RangeReplyDecoder;
@@ -23,6 +25,8 @@ import org.agrona.DirectBuffer;
  * <p>After its creation it is used only by network threads, one at a time.
  */
 abstract class Call<T> implements ReplyHandler {
+    static final String TIMED_OUT = "context deadline exceeded";
+
     final SteleClient client;
     final HeapBuffer request;
     final boolean isWrite;
@@ -31,6 +35,12 @@ abstract class Call<T> implements ReplyHandler {
     long startNs;
     long deadlineNs;
     int attemptCount;
+
+    /** The timeout that the caller has set for this call; 0 if the client's applies. */
+    long ownTimeoutNs;
+
+    /** Null unless the call is traced. */
+    CallSpan span;
 
     /** The deduplication session that numbers this write, or null. */
     DedupSessions.DedupSession dedupSession;
@@ -99,6 +109,33 @@ abstract class Call<T> implements ReplyHandler {
         deadlineNs = startNs + timeoutNs;
     }
 
+    final boolean hasOwnTimeout() {
+        return ownTimeoutNs != 0;
+    }
+
+    /** For example {@code DeleteRange}. */
+    final String operation() {
+        return MessageTable.name(RequestFrame.templateId(request, 0)).replace("Request", "");
+    }
+
+    /** Whether there is a trace context, and the server's frame limit leaves space for it. */
+    final boolean sendsTrace() {
+        return span != null
+                && span.parent() != null
+                && request.capacity() <= identity.frameLengthMax() - TracedFrame.CONTEXT_LENGTH;
+    }
+
+    /** The request is over, and its future was settled earlier. If the application did that, the span is still open. */
+    final void onDropped() {
+        if (span != null) {
+            SteleException cause = new SteleException(
+                    ErrorCode.CANCELLED, isWrite ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, "the request was cancelled");
+            if (future.settle(null, cause, deadlineNs)) {
+                span.end(cause);
+            }
+        }
+    }
+
     /** Decodes a complete reply. The sequence is positioned on its first message. */
     abstract T decode(ReplyReader reader, MessageSequence reply);
 
@@ -138,6 +175,7 @@ abstract class Call<T> implements ReplyHandler {
         if (future.isSettled()) { // cancelled, or its handler has failed: drop the rest
             if (!isPartial) {
                 client.dispatcher.settled(this, false, false);
+                onDropped();
             }
             return;
         }
@@ -226,6 +264,9 @@ abstract class Call<T> implements ReplyHandler {
     private void finish(T result, SteleException failure) {
         if (!future.settle(result, failure, deadlineNs)) {
             return;
+        }
+        if (span != null) {
+            span.end(failure);
         }
         if (isInternal || Thread.currentThread().equals(starter)) { // no application stage can be attached
             future.run();

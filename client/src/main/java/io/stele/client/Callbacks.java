@@ -1,7 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.MessageTable;
-import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -158,8 +156,7 @@ final class Callbacks implements Executor {
         }
         long nowNs = scheduler.nanoTime();
         long durationNs = nowNs - call.startNs;
-        String operation =
-                MessageTable.name(RequestFrame.templateId(call.request, 0)).replace("Request", "");
+        String operation = call.operation();
         for (RequestListener listener : requestListeners) {
             queue.add(
                     new CallbackQueue.Action(() -> listener.onRequest(operation, code, durationNs), nowNs + timeoutNs));

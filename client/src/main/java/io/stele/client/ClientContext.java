@@ -36,6 +36,7 @@ public final class ClientContext {
     Supplier<String> tokenSupplier;
     Executor callbackExecutor;
     boolean directCallbacks;
+    RequestTracer tracer;
     Scheduler scheduler = new SystemScheduler();
 
     /** Creates what replaces the sockets, once for requests and once for each watch thread; null for sockets. */
@@ -181,6 +182,12 @@ public final class ClientContext {
     /** Adds a listener that receives the outcome and duration of every request. */
     public ClientContext requestListener(RequestListener listener) {
         requestListeners.add(Objects.requireNonNull(listener));
+        return this;
+    }
+
+    /** Reports each request as a span, and passes its context on to the server. Default: none. */
+    public ClientContext tracer(RequestTracer value) {
+        tracer = Objects.requireNonNull(value);
         return this;
     }
 

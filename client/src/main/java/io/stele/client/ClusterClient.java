@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.codec.MemberOperation;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -8,9 +9,20 @@ import java.util.concurrent.CompletableFuture;
 public final class ClusterClient {
 
     private final SteleClient client;
+    private final CallOptions callOptions;
 
     ClusterClient(SteleClient client) {
+        this(client, CallOptions.DEFAULT);
+    }
+
+    private ClusterClient(SteleClient client, CallOptions callOptions) {
         this.client = client;
+        this.callOptions = callOptions;
+    }
+
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    public ClusterClient withTimeout(Duration timeout) {
+        return new ClusterClient(client, callOptions.withTimeout(timeout));
     }
 
     /** Lists the members with a linearizable read. */
@@ -74,6 +86,6 @@ public final class ClusterClient {
     }
 
     private CompletableFuture<MemberListResult> list(byte[] request, boolean isWrite) {
-        return client.start(Call.of(client, request, isWrite, ReplyReader::members));
+        return client.start(Call.of(client, request, isWrite, ReplyReader::members), callOptions);
     }
 }

@@ -97,6 +97,7 @@ final class Dispatcher {
         boolean wasAdmitted = waiting.remove(call); // before sending it, since a failure may add it again
         if (call.future.isSettled()) { // cancelled: it must not overwrite the caller's later writes
             settled(call, true, call.isUncertain());
+            call.onDropped();
         } else if (send(call, wasAdmitted || call.isInternal)) {
             return;
         } else if (context.failFast && !call.isUncertain() && !call.isInternal) {
@@ -228,7 +229,11 @@ final class Dispatcher {
         long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(call.attemptCount, 10));
         call.attemptCount++;
         waiting.add(call);
-        connector.schedule(() -> submit(call), context.scheduler.random(ceilingNs / 2, ceilingNs + 1));
+        long delayNs = context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
+        if (call.hasOwnTimeout()) {
+            delayNs = Math.max(0, Math.min(delayNs, call.deadlineNs - context.scheduler.nanoTime()));
+        }
+        connector.schedule(() -> submit(call), delayNs);
         if (isClosed) { // the network thread may have ended
             failWaiting();
         }
@@ -269,6 +274,7 @@ final class Dispatcher {
             sendParked();
         }
         backlog.drain();
+        backlog.expire(nowNs);
         if (mustWatch || !backlog.isEmpty()) {
             watchDeadlines();
         }

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.ApiError;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,15 +17,22 @@ public final class IndexClient {
     private static final long POLL_MS = 100;
 
     private final SteleClient client;
+    private final CallOptions callOptions;
     private final Bytes namespace;
 
-    IndexClient(SteleClient client, Bytes namespace) {
+    IndexClient(SteleClient client, Bytes namespace, CallOptions callOptions) {
         this.client = client;
         this.namespace = namespace;
+        this.callOptions = callOptions;
+    }
+
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    public IndexClient withTimeout(Duration timeout) {
+        return new IndexClient(client, namespace, callOptions.withTimeout(timeout));
     }
 
     IndexClient inside(Bytes prefix) {
-        return new IndexClient(client, namespace.plus(prefix));
+        return new IndexClient(client, namespace.plus(prefix), callOptions);
     }
 
     /** Creates an index. It can be queried at once, and adds the existing keys in the background. */
@@ -74,6 +82,6 @@ public final class IndexClient {
         Call<IndexResult> call =
                 Call.of(client, request, isWrite, (reader, reply) -> IndexFrames.read(reader, reply, namespace));
         call.needsIndexes = true;
-        return client.start(call);
+        return client.start(call, callOptions);
     }
 }

@@ -3,8 +3,10 @@ package io.stele.client;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.TimingsFlag;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -12,25 +14,61 @@ import java.util.function.UnaryOperator;
 /** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
 public sealed class KvClient permits NamespacedKv {
     private final SteleClient client;
+    private final CallOptions callOptions;
     private final boolean timed;
 
     KvClient(SteleClient client) {
-        this(client, false);
+        this(client, false, CallOptions.DEFAULT);
     }
 
-    private KvClient(SteleClient client, boolean timed) {
+    private KvClient(SteleClient client, boolean timed, CallOptions callOptions) {
         this.client = client;
         this.timed = timed;
+        this.callOptions = callOptions;
     }
 
     /** Returns a client whose results carry {@link Header#timings}. */
     public KvClient timed() {
-        return new KvClient(client, true);
+        return new KvClient(client, true, callOptions);
+    }
+
+    /**
+     * Returns a client whose calls have this timeout instead of {@link ClientContext#requestTimeout}. It includes
+     * retries and the wait under back pressure. For a long result it applies to each chunk. The returned client shares
+     * this one's connections, and is cheap enough to create for one call.
+     *
+     * @throws IllegalArgumentException unless the timeout is positive
+     */
+    public KvClient withTimeout(Duration timeout) {
+        return with(callOptions.withTimeout(timeout));
+    }
+
+    /** Returns a client for values of one type, with atomic updates. */
+    public <T> TypedKv<T> typed(Codec<T> codec) {
+        return new TypedKv<>(this, Objects.requireNonNull(codec));
+    }
+
+    /** Returns the counter that is stored under this key. */
+    public Counter counter(String key) {
+        return new Counter(typed(Codec.LONG), Bytes.of(key));
+    }
+
+    KvClient with(CallOptions options) {
+        return new KvClient(client, timed, options);
+    }
+
+    /** The key with the prefixes of all namespaces. */
+    Bytes storedKey(Bytes key) {
+        return key;
+    }
+
+    <R> CompletableFuture<R> update(Bytes key, Function<KeyValue, Update.Change<R>> function) {
+        return new Update<>(client, this, client.resolve(callOptions), key, function).start();
     }
 
     /** The indexes of the same key space. */
     IndexClient index() {
-        return new IndexClient(client, Bytes.EMPTY);
+        return new IndexClient(client, Bytes.EMPTY, callOptions);
     }
 
     private byte[] encoded(Op op) {
@@ -43,7 +81,7 @@ public sealed class KvClient permits NamespacedKv {
 
     /** Creates a view that shares the other's connections. */
     KvClient(KvClient other) {
-        this(other.client, other.timed);
+        this(other.client, other.timed, other.callOptions);
     }
 
     public CompletableFuture<PutResult> put(String key, String value) {
@@ -61,12 +99,13 @@ public sealed class KvClient permits NamespacedKv {
     /** A namespace translates results as they are decoded: a stage would have to wait for other callbacks. */
     CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options, UnaryOperator<PutResult> translation) {
         byte[] request = encoded(new Op.Put(key, value, options));
-        return client.start(new Call<PutResult>(client, request, true) {
+        Call<PutResult> call = new Call<>(client, request, true) {
             @Override
             PutResult decode(ReplyReader reader, MessageSequence reply) {
                 return translation.apply(reader.put(reply));
             }
-        });
+        };
+        return client.start(call, callOptions);
     }
 
     public CompletableFuture<GetResult> get(String key) {
@@ -116,7 +155,7 @@ public sealed class KvClient permits NamespacedKv {
             }
         };
         call.needsIndexes = options.selector() != null;
-        return client.start(call);
+        return client.start(call, callOptions);
     }
 
     /**
@@ -146,7 +185,7 @@ public sealed class KvClient permits NamespacedKv {
             }
         };
         call.needsIndexes = options.selector() != null;
-        return streams.start(call);
+        return streams.start(call, callOptions);
     }
 
     public CompletableFuture<DeleteResult> delete(String key) {
@@ -163,12 +202,13 @@ public sealed class KvClient permits NamespacedKv {
 
     CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options, UnaryOperator<DeleteResult> translation) {
         byte[] request = encoded(new Op.Delete(key, options));
-        return client.start(new Call<DeleteResult>(client, request, true) {
+        Call<DeleteResult> call = new Call<>(client, request, true) {
             @Override
             DeleteResult decode(ReplyReader reader, MessageSequence reply) {
                 return translation.apply(reader.delete(reply));
             }
-        });
+        };
+        return client.start(call, callOptions);
     }
 
     /** Starts building a transaction. */
@@ -183,12 +223,13 @@ public sealed class KvClient permits NamespacedKv {
 
     CompletableFuture<TxnResult> commit(Op.Txn txn, UnaryOperator<TxnResult> translation) {
         byte[] request = encoded(txn);
-        return client.start(new Call<TxnResult>(client, request, !isReadOnly(txn)) {
+        Call<TxnResult> call = new Call<>(client, request, !isReadOnly(txn)) {
             @Override
             TxnResult decode(ReplyReader reader, MessageSequence reply) {
                 return translation.apply(reader.txn(reply));
             }
-        });
+        };
+        return client.start(call, callOptions);
     }
 
     private static boolean isReadOnly(Op.Txn txn) {
@@ -207,6 +248,6 @@ public sealed class KvClient permits NamespacedKv {
     /** Discards the history before this revision. With {@code physical}, completes only when it has been removed. */
     public CompletableFuture<CompactResult> compact(long revision, boolean physical) {
         byte[] request = client.writer().compact(revision, physical);
-        return client.start(Call.of(client, request, true, ReplyReader::compact));
+        return client.start(Call.of(client, request, true, ReplyReader::compact), callOptions);
     }
 }

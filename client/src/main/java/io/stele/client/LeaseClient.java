@@ -1,22 +1,35 @@
 package io.stele.client;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
 public sealed class LeaseClient permits NamespacedLease {
     private final SteleClient client;
+    private final CallOptions callOptions;
     private final LeaseRenewals renewals;
 
     LeaseClient(SteleClient client) {
         this.client = client;
+        callOptions = CallOptions.DEFAULT;
         renewals = new LeaseRenewals(this);
     }
 
     /** Creates a view that shares the other's connections. */
     LeaseClient(LeaseClient other) {
+        this(other, other.callOptions);
+    }
+
+    private LeaseClient(LeaseClient other, CallOptions callOptions) {
+        this.callOptions = callOptions;
         client = other.client;
         renewals = other.renewals;
+    }
+
+    /** Returns a client whose calls, but not background renewals, have this timeout. */
+    public LeaseClient withTimeout(Duration timeout) {
+        return new LeaseClient(this, callOptions.withTimeout(timeout));
     }
 
     /** Grants a lease with a TTL in seconds. The server chooses the ID. */
@@ -27,17 +40,18 @@ public sealed class LeaseClient permits NamespacedLease {
     /** Grants a lease with this ID and a TTL in seconds. */
     public CompletableFuture<LeaseGrantResult> grant(long leaseId, long ttl) {
         byte[] request = client.writer().leaseGrant(leaseId, ttl);
-        return client.start(Call.of(client, request, true, ReplyReader::leaseGrant));
+        return client.start(Call.of(client, request, true, ReplyReader::leaseGrant), callOptions);
     }
 
     /** Revokes a lease and deletes its keys. */
     public CompletableFuture<LeaseRevokeResult> revoke(long leaseId) {
-        return client.start(Call.of(client, client.writer().leaseRevoke(leaseId), true, ReplyReader::leaseRevoke));
+        return client.start(
+                Call.of(client, client.writer().leaseRevoke(leaseId), true, ReplyReader::leaseRevoke), callOptions);
     }
 
     /** Renews a lease once. */
     public CompletableFuture<LeaseKeepAliveResult> keepAliveOnce(long leaseId) {
-        return client.start(keepAliveCall(leaseId));
+        return client.start(keepAliveCall(leaseId), callOptions);
     }
 
     private Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
@@ -97,11 +111,11 @@ public sealed class LeaseClient permits NamespacedLease {
     /** Returns a lease's remaining TTL and, optionally, its keys. */
     public CompletableFuture<LeaseTimeToLiveResult> timeToLive(long leaseId, boolean keys) {
         byte[] request = client.writer().leaseTimeToLive(leaseId, keys);
-        return client.start(Call.of(client, request, false, ReplyReader::leaseTimeToLive));
+        return client.start(Call.of(client, request, false, ReplyReader::leaseTimeToLive), callOptions);
     }
 
     /** Lists all leases. */
     public CompletableFuture<LeaseListResult> list() {
-        return client.start(Call.of(client, client.writer().leases(), false, ReplyReader::leases));
+        return client.start(Call.of(client, client.writer().leases(), false, ReplyReader::leases), callOptions);
     }
 }

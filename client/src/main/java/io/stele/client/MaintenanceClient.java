@@ -3,25 +3,37 @@ package io.stele.client;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AlarmAction;
 import io.stele.transport.codec.DowngradeAction;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Status, alarms, snapshots and leadership transfer. To address a specific member, connect to its endpoint only. */
 public final class MaintenanceClient {
 
     private final SteleClient client;
+    private final CallOptions callOptions;
 
     MaintenanceClient(SteleClient client) {
+        this(client, CallOptions.DEFAULT);
+    }
+
+    private MaintenanceClient(SteleClient client, CallOptions callOptions) {
         this.client = client;
+        this.callOptions = callOptions;
+    }
+
+    /** Returns a client whose calls have this timeout. See {@link KvClient#withTimeout}. */
+    public MaintenanceClient withTimeout(Duration timeout) {
+        return new MaintenanceClient(client, callOptions.withTimeout(timeout));
     }
 
     /** Returns the status of the connected member. */
     public CompletableFuture<StatusResult> status() {
-        return client.start(Call.of(client, client.writer().status(), false, ReplyReader::status));
+        return client.start(Call.of(client, client.writer().status(), false, ReplyReader::status), callOptions);
     }
 
     /** Returns the release and feature levels of the connected member. */
     public CompletableFuture<VersionResult> version() {
-        return client.start(Call.of(client, client.writer().status(), false, ReplyReader::version));
+        return client.start(Call.of(client, client.writer().status(), false, ReplyReader::version), callOptions);
     }
 
     /** Lists the active alarms of all members. */
@@ -36,7 +48,7 @@ public final class MaintenanceClient {
 
     private CompletableFuture<AlarmResult> alarm(AlarmAction action, long memberId, int kind) {
         byte[] request = client.writer().alarm(action, memberId, kind);
-        return client.start(Call.of(client, request, action != AlarmAction.LIST, ReplyReader::alarms));
+        return client.start(Call.of(client, request, action != AlarmAction.LIST, ReplyReader::alarms), callOptions);
     }
 
     /**
@@ -47,23 +59,24 @@ public final class MaintenanceClient {
         DowngradeAction known =
                 action == (short) action ? DowngradeAction.get((short) action) : DowngradeAction.SBE_UNKNOWN;
         byte[] request = client.writer().downgrade(known, targetVersion);
-        return client.start(Call.of(client, request, known != DowngradeAction.VALIDATE, ReplyReader::downgrade));
+        return client.start(
+                Call.of(client, request, known != DowngradeAction.VALIDATE, ReplyReader::downgrade), callOptions);
     }
 
     /** Has no effect, because Stele reclaims space continuously. Exists for compatibility with etcd. */
     public CompletableFuture<DefragmentResult> defragment() {
-        return client.start(Call.of(client, client.writer().defragment(), false, ReplyReader::defragment));
+        return client.start(Call.of(client, client.writer().defragment(), false, ReplyReader::defragment), callOptions);
     }
 
     /** Returns a checksum of the connected member's history up to a revision; 0 means the current one. */
     public CompletableFuture<HashKvResult> hashKv(long revision) {
-        return client.start(Call.of(client, client.writer().hashKv(revision), false, ReplyReader::hashKv));
+        return client.start(Call.of(client, client.writer().hashKv(revision), false, ReplyReader::hashKv), callOptions);
     }
 
     /** Streams a snapshot file of the connected member. The request is not retried after the first chunk. */
     public CompletableFuture<SnapshotResult> snapshot(SnapshotHandler handler) {
         SteleClient streams = client.streams();
-        return streams.start(new Call<SnapshotResult>(streams, client.writer().snapshot(), false) {
+        Call<SnapshotResult> call = new Call<>(streams, client.writer().snapshot(), false) {
             private long length;
 
             @Override
@@ -81,11 +94,13 @@ public final class MaintenanceClient {
                 length += reader.snapshotPiece(reply, handler);
                 return new SnapshotResult(reader.snapshotHeader(reply), length);
             }
-        });
+        };
+        return streams.start(call, callOptions);
     }
 
     /** Transfers leadership to another member. The client must be connected to the leader. */
     public CompletableFuture<MoveLeaderResult> moveLeader(long targetId) {
-        return client.start(Call.of(client, client.writer().moveLeader(targetId), true, ReplyReader::moveLeader));
+        return client.start(
+                Call.of(client, client.writer().moveLeader(targetId), true, ReplyReader::moveLeader), callOptions);
     }
 }

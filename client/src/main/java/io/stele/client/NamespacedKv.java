@@ -22,6 +22,16 @@ final class NamespacedKv extends KvClient {
     }
 
     @Override
+    KvClient with(CallOptions options) {
+        return new NamespacedKv(whole.with(options), namespace);
+    }
+
+    @Override
+    Bytes storedKey(Bytes key) {
+        return whole.storedKey(namespace.key(key, KeyRange.ONE));
+    }
+
+    @Override
     IndexClient index() {
         return whole.index().inside(namespace.prefix());
     }

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,6 +13,11 @@ final class NamespacedLease extends LeaseClient {
         super(whole);
         this.whole = whole;
         this.namespace = namespace;
+    }
+
+    @Override
+    public LeaseClient withTimeout(Duration timeout) {
+        return new NamespacedLease(whole.withTimeout(timeout), namespace);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final Endpoints endpoints;
     final Dispatcher dispatcher;
     final Releases releases;
+    final UpdateQueues updates = new UpdateQueues();
     private final History history;
     private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
@@ -402,12 +404,34 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     <T> CompletableFuture<T> start(Call<T> call) {
-        call.begin(context.requestTimeoutNs);
+        return start(call, CallOptions.DEFAULT);
+    }
+
+    <T> CompletableFuture<T> start(Call<T> call, CallOptions options) {
+        RequestTracer tracer = options.tracer() == null ? context.tracer : options.tracer();
+        if (tracer != null && !call.isProbe) {
+            call.span = CallSpan.start(tracer, call.operation());
+        }
+        call.ownTimeoutNs = options.timeoutNs();
+        call.begin(call.hasOwnTimeout() ? call.ownTimeoutNs : context.requestTimeoutNs);
         callbacks.queue().mayAwaitQueue(true);
         call.starter = Thread.currentThread(); // a request that is rejected at once is returned as failed
         dispatcher.admit(call);
         call.starter = null;
         return call.future;
+    }
+
+    /** Fills in the client's settings, for a call of several requests that begins on this thread. */
+    CallOptions resolve(CallOptions options) {
+        return new CallOptions(
+                options.timeoutNs() == 0 ? context.requestTimeoutNs : options.timeoutNs(),
+                context.tracer == null ? null : CallSpan.withCurrentParent(context.tracer));
+    }
+
+    /** A future for a call of several requests, which a callback may wait for. */
+    <T> CompletableFuture<T> newCompoundFuture() {
+        callbacks.queue().mayAwaitQueue(true);
+        return new GuardedFuture<>(networkThreadTest);
     }
 
     /** Starts one of the client's own requests without ever blocking. */

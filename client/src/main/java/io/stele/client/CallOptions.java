@@ -1,0 +1,23 @@
+package io.stele.client;
+
+import java.time.Duration;
+
+/**
+ * What the calls of one view, such as {@link KvClient#withTimeout}, do differently from the client's settings.
+ *
+ * @param timeoutNs 0 for the client's request timeout
+ * @param tracer null for the client's tracer
+ */
+record CallOptions(long timeoutNs, RequestTracer tracer) {
+    static final CallOptions DEFAULT = new CallOptions(0, null);
+
+    /** A hundred years. Differences of deadlines must not overflow. */
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
+
+    CallOptions withTimeout(Duration timeout) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("the timeout must be positive, got " + timeout);
+        }
+        return new CallOptions((timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout).toNanos(), tracer);
+    }
+}

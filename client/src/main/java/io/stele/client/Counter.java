@@ -1,0 +1,31 @@
+package io.stele.client;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A 64-bit number that many clients change atomically. It is stored in decimal digits, and a missing key counts as 0.
+ * Changes have the guarantees of {@link TypedKv#update(Bytes, Object, java.util.function.UnaryOperator)}.
+ */
+public final class Counter {
+    private final TypedKv<Long> numbers;
+    private final Bytes key;
+
+    Counter(TypedKv<Long> numbers, Bytes key) {
+        this.numbers = numbers;
+        this.key = key;
+    }
+
+    public CompletableFuture<Long> get() {
+        return numbers.get(key).thenApply(number -> number.orElse(0L));
+    }
+
+    /** Adds 1, and returns the new value. */
+    public CompletableFuture<Long> increment() {
+        return add(1);
+    }
+
+    /** Returns the new value. Fails with {@link ArithmeticException}, and changes nothing, if it would overflow. */
+    public CompletableFuture<Long> add(long delta) {
+        return numbers.update(key, 0L, number -> Math.addExact(number, delta));
+    }
+}

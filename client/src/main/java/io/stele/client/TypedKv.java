@@ -1,0 +1,104 @@
+package io.stele.client;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * Reads, writes and atomically updates values of one type. It has the namespace and the timeout of the {@link KvClient}
+ * that it came from. Values are never null.
+ */
+public final class TypedKv<T> {
+    private final KvClient kv;
+    private final Codec<T> codec;
+
+    TypedKv(KvClient kv, Codec<T> codec) {
+        this.kv = kv;
+        this.codec = codec;
+    }
+
+    public CompletableFuture<Optional<T>> get(String key) {
+        return get(Bytes.of(key));
+    }
+
+    /** Reads a value; empty if the key does not exist. */
+    public CompletableFuture<Optional<T>> get(Bytes key) {
+        return kv.get(key)
+                .thenApply(result -> Optional.ofNullable(result.first()).map(this::decode));
+    }
+
+    public CompletableFuture<PutResult> put(String key, T value) {
+        return put(Bytes.of(key), value, PutOptions.DEFAULT);
+    }
+
+    public CompletableFuture<PutResult> put(Bytes key, T value, PutOptions options) {
+        try {
+            return kv.put(key, encode(key, value), options);
+        } catch (CodecException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    public CompletableFuture<T> update(String key, T initial, UnaryOperator<T> function) {
+        return update(Bytes.of(key), initial, function);
+    }
+
+    /**
+     * Atomically replaces a value with the function's result, and returns that result. The key keeps its lease, and a
+     * value that has not changed is not written.
+     *
+     * <p>The function runs as a callback, and again whenever another client has changed the key first, so it must have
+     * no side effects and must not modify {@code initial}. If it throws, the call fails with that exception.
+     *
+     * <p>The timeout covers all attempts. The update is applied at most once, also by a server that does not
+     * deduplicate writes. After an {@link UnknownOutcomeException} or a cancellation it may have been applied, or may
+     * still be. After any other failure it was not.
+     *
+     * @param initial what the function receives if the key does not exist
+     */
+    public CompletableFuture<T> update(Bytes key, T initial, UnaryOperator<T> function) {
+        return kv.update(key, pair -> {
+            T next = function.apply(pair == null ? initial : decode(pair));
+            return new Update.Change<>(encode(key, next), next);
+        });
+    }
+
+    public CompletableFuture<Optional<T>> compute(String key, UnaryOperator<Optional<T>> function) {
+        return compute(Bytes.of(key), function);
+    }
+
+    /**
+     * Like {@link #update(Bytes, Object, UnaryOperator)}, but the function receives empty if the key does not exist,
+     * and returns empty to delete it.
+     */
+    public CompletableFuture<Optional<T>> compute(Bytes key, UnaryOperator<Optional<T>> function) {
+        return kv.update(key, pair -> {
+            Optional<T> next = function.apply(Optional.ofNullable(pair).map(this::decode));
+            return new Update.Change<>(next.map(value -> encode(key, value)).orElse(null), next);
+        });
+    }
+
+    /**
+     * Decodes a pair from a range, a watch or a cache.
+     *
+     * @throws CodecException if the codec rejects the value
+     */
+    public T decode(KeyValue pair) {
+        try {
+            return Objects.requireNonNull(codec.decode(pair.value().toArray()), "the codec returned null");
+        } catch (IOException | RuntimeException e) {
+            throw new CodecException(
+                    "cannot decode the value of key \"" + pair.key() + "\" at revision " + pair.modRevision(), e);
+        }
+    }
+
+    private Bytes encode(Bytes key, T value) {
+        try {
+            return Bytes.of(codec.encode(Objects.requireNonNull(value, "the value is null")));
+        } catch (IOException | RuntimeException e) {
+            throw new CodecException("cannot encode a value for key \"" + key + "\"", e);
+        }
+    }
+}

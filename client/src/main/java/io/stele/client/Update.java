@@ -1,0 +1,163 @@
+package io.stele.client;
+
+import io.stele.client.internal.Unblocked;
+import io.stele.transport.codec.CompareResult;
+import io.stele.transport.codec.ErrorCode;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * One atomic read-modify-write: it reads the key, and writes in a transaction that compares its modification revision.
+ *
+ * <p>It starts over only after a reply has said that the comparison failed. A transaction without a reply ends the
+ * update, because no later read can tell its write from another client's write of the same value. The {@link
+ * Dispatcher} resends such a transaction only where the server deduplicates it, so a failed comparison is never caused
+ * by the update's own write.
+ */
+final class Update<R> {
+    private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int BACKOFF_DOUBLINGS_MAX = 5;
+
+    /** The new value, or null to delete the key, and what the call returns once that is stored. */
+    record Change<R>(Bytes value, R result) {}
+
+    private final SteleClient client;
+    private final KvClient kv;
+    private final CallOptions options;
+    private final Bytes key;
+    private final Bytes storedKey;
+    private final Function<KeyValue, Change<R>> function;
+    private final CompletableFuture<R> result;
+    private final long deadlineNs;
+
+    /** Whether the update has left its queue, to run or because it has timed out there. */
+    private final AtomicBoolean hasStarted = new AtomicBoolean();
+
+    private volatile CompletableFuture<?> request;
+    private int conflictCount;
+
+    /** The function receives null if the key does not exist. */
+    Update(SteleClient client, KvClient kv, CallOptions options, Bytes key, Function<KeyValue, Change<R>> function) {
+        this.client = client;
+        this.kv = kv;
+        this.options = options;
+        this.key = key;
+        this.function = function;
+        storedKey = kv.storedKey(key);
+        result = client.newCompoundFuture();
+        deadlineNs = client.scheduler().nanoTime() + options.timeoutNs();
+    }
+
+    CompletableFuture<R> start() {
+        var unused = result.whenComplete((value, failure) -> {
+            cancelRequest();
+            leaveQueue();
+        });
+        if (client.updates.add(storedKey, this)) {
+            run();
+        } else {
+            client.scheduler().unlessDone(result, options.timeoutNs(), () -> {
+                if (hasStarted.compareAndSet(false, true)) {
+                    client.callbacks().execute(this::timeOut);
+                }
+            });
+        }
+        return result;
+    }
+
+    private void run() {
+        if (hasStarted.compareAndSet(false, true)) {
+            read();
+        }
+    }
+
+    private void read() {
+        send(timed -> timed.get(key), read -> write(read.first()));
+    }
+
+    private void write(KeyValue current) {
+        Change<R> change = function.apply(current);
+        if (Objects.equals(change.value, current == null ? null : current.value())) {
+            succeed(change.result);
+            return;
+        }
+        Compare isUnchanged =
+                Compare.modRevision(key, CompareResult.EQUAL, current == null ? 0 : current.modRevision());
+        PutOptions sameLease = PutOptions.DEFAULT.withLease(current == null ? 0 : current.lease());
+        Op write = change.value == null ? Op.delete(key) : Op.put(key, change.value, sameLease);
+        send(timed -> timed.txn().when(isUnchanged).then(write).commit(), reply -> {
+            if (reply.succeeded()) {
+                succeed(change.result);
+            } else {
+                backOff();
+            }
+        });
+    }
+
+    private void backOff() {
+        long delayNs = client.scheduler().random(0, BACKOFF_MIN_NS << Math.min(conflictCount++, BACKOFF_DOUBLINGS_MAX));
+        client.scheduler().after(delayNs, () -> client.callbacks().execute(this::read));
+    }
+
+    /** Makes a request with the time that is left. */
+    private <T> void send(Function<KvClient, CompletableFuture<T>> call, Consumer<T> onReply) {
+        long remainingNs = deadlineNs - client.scheduler().nanoTime();
+        if (remainingNs <= 0) {
+            timeOut();
+        }
+        if (result.isDone()) {
+            return;
+        }
+        CompletableFuture<T> sent =
+                Unblocked.call(() -> call.apply(kv.with(new CallOptions(remainingNs, options.tracer()))));
+        request = sent;
+        if (result.isDone()) { // cancelled meanwhile
+            cancelRequest();
+        }
+        var unused = sent.thenAccept(onReply).whenComplete((done, failure) -> {
+            if (failure != null) {
+                fail(failure.getCause() == null ? failure : failure.getCause());
+            }
+        });
+    }
+
+    private void timeOut() {
+        fail(new SteleException(
+                ErrorCode.DEADLINE_EXCEEDED,
+                Outcome.NOT_APPLIED,
+                "the update of key \"" + key + "\" timed out, after " + conflictCount
+                        + " conflicts with other writes"));
+    }
+
+    private void succeed(R value) {
+        leaveQueue(); // first, because a stage of the result may wait for the next update
+        result.complete(value);
+    }
+
+    private void fail(Throwable cause) {
+        leaveQueue();
+        // That a transaction was applied does not say whether its comparison held.
+        result.completeExceptionally(
+                cause instanceof SteleException e && e.outcome() == Outcome.APPLIED
+                        ? new UnknownOutcomeException(e.code(), e.getMessage())
+                        : cause);
+    }
+
+    private void leaveQueue() {
+        Update<?> next = client.updates.remove(storedKey, this);
+        if (next != null) {
+            client.callbacks().execute(next::run);
+        }
+    }
+
+    private void cancelRequest() {
+        CompletableFuture<?> pending = request;
+        if (pending != null) {
+            pending.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.stele.client;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+
+/**
+ * Runs one client's updates of a key one at a time, in order. Otherwise n concurrent updates would conflict with each
+ * other, and take up to n rounds of requests each. Atomicity does not depend on this.
+ */
+final class UpdateQueues {
+    /** The first update of each key is running. */
+    private final Map<Bytes, LinkedHashSet<Update<?>>> queues = new HashMap<>();
+
+    /** Returns whether the update may run now. */
+    synchronized boolean add(Bytes key, Update<?> update) {
+        LinkedHashSet<Update<?>> queue = queues.computeIfAbsent(key, absent -> new LinkedHashSet<>());
+        queue.add(update);
+        return queue.size() == 1;
+    }
+
+    /** Returns the update that may run in place of this one, or null. A second call does nothing. */
+    synchronized Update<?> remove(Bytes key, Update<?> update) {
+        LinkedHashSet<Update<?>> queue = queues.get(key);
+        if (queue == null) {
+            return null;
+        }
+        boolean wasRunning = queue.iterator().next() == update;
+        queue.remove(update);
+        if (queue.isEmpty()) {
+            queues.remove(key);
+            return null;
+        }
+        return wasRunning ? queue.iterator().next() : null;
+    }
+}
