@@ -222,6 +222,7 @@
                     requires java.naming;
                     requires jdk.unsupported;
                     requires static micrometer.core;
+                    requires static micrometer.observation;
                     requires static org.slf4j;
                     exports io.stele.client;
                     exports io.stele.client.metrics;

@@ -5,6 +5,7 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
+import io.stele.transport.TraceParent;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
@@ -45,6 +46,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
@@ -97,6 +99,9 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     final AtomicInteger puts = new AtomicInteger();
 
+    /** The trace contexts that have arrived. */
+    final List<TraceParent> traces = new CopyOnWriteArrayList<>();
+
     final AtomicInteger renewals = new AtomicInteger();
 
     /** Counts the watch requests. No events are ever sent. */
@@ -133,6 +138,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         link = new NettyClientLink(new ClientLinkContext()
                 .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .identity(cluster.id(), memberId, "fake", "0.0.1")
+                .tracing(true)
                 .wakeup(() -> LockSupport.unpark(thread)));
         thread.start();
         cluster.add(memberId, endpoint());
@@ -148,6 +154,10 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     public String endpoint() {
         return "127.0.0.1:" + port();
+    }
+
+    int acceptedCount() {
+        return connected.size();
     }
 
     public int sessionCount() {
@@ -230,6 +240,9 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     @Override
     public void onRequest(long connectionId, DirectBuffer frame, int offset, int length) {
+        if (link.caller().trace() != null) {
+            traces.add(link.caller().trace());
+        }
         if (isMute || lost.contains(connectionId)) {
             unanswered.incrementAndGet();
             return;

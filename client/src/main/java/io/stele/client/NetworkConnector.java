@@ -6,6 +6,7 @@ import io.stele.client.ClientContext.Endpoint;
 import io.stele.client.internal.Network;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
+import io.stele.transport.TraceParent;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerConnection;
@@ -79,24 +80,33 @@ record NetworkConnector(Network network, Scheduler scheduler) implements Connect
 
         @Override
         public int send(DirectBuffer request, int offset, int length, long correlationId) {
+            return send(request, offset, length, correlationId, null);
+        }
+
+        @Override
+        public int send(DirectBuffer request, int offset, int length, long correlationId, TraceParent parent) {
             if (isClosed) {
                 return SendResult.CLOSED;
             }
             byte[] frame = new byte[length];
             request.getBytes(offset, frame);
             new HeapBuffer(frame).putLong(MessageHeaderDecoder.ENCODED_LENGTH, correlationId, LITTLE_ENDIAN);
-            network.execute(() -> write(frame, correlationId));
+            network.execute(() -> write(frame, correlationId, parent));
             return SendResult.QUEUED;
         }
 
-        private void write(byte[] frame, long correlationId) {
+        private void write(byte[] frame, long correlationId, TraceParent parent) {
             if (isClosed) {
                 handler.onUnsent(correlationId);
                 return;
             }
             handler.onSending(scheduler.nanoTime());
             handler.onSent(correlationId);
-            link.send(frame);
+            if (parent == null) {
+                link.send(frame);
+            } else {
+                link.send(frame, parent.toString());
+            }
         }
 
         @Override

@@ -187,7 +187,9 @@ final class Session implements ServerHandler {
         int result = presentToken(pending);
         try {
             if (result == SendResult.QUEUED) {
-                result = connection.send(request, offset, length, pending.correlationId);
+                result = pending.handler instanceof Call<?> call && call.sendsTrace()
+                        ? connection.send(request, offset, length, pending.correlationId, call.span.parent())
+                        : connection.send(request, offset, length, pending.correlationId);
             }
         } catch (OutOfMemoryError e) { // no buffer for a long request until others have been sent
             result = SendResult.BACK_PRESSURED;
@@ -378,8 +380,9 @@ final class Session implements ServerHandler {
         }
         handler.onReply(token, buffer, offset, length);
         if (isPartial && pending.correlationId == correlationId) {
-            pending.deadlineNs =
-                    connectionSlot.nanoTime() + timeoutNs; // the handler's time does not count against the server
+            // The handler's time does not count against the server.
+            pending.deadlineNs = connectionSlot.nanoTime()
+                    + (handler instanceof Call<?> call && call.hasOwnTimeout() ? call.ownTimeoutNs : timeoutNs);
         }
     }
 
@@ -490,9 +493,9 @@ final class Session implements ServerHandler {
         boolean isDead = false;
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
-            if (pending.isSent && pending.deadlineNs - nowNs < 0) {
+            if (pending.isSent && pending.deadlineNs - nowNs < 0 && !detachCall(pending)) {
                 isDead |= heardNs - pending.sentNs <= 0;
-                fail(pending, ErrorCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+                fail(pending, ErrorCode.DEADLINE_EXCEEDED, Call.TIMED_OUT);
             }
         }
         if (connectionSlot.isClusterMode() && sentCount > 0) {
@@ -506,6 +509,22 @@ final class Session implements ServerHandler {
         } else if (!connection.isWritable()) {
             connection.close(); // the expired request is still unsent, and blocks all later ones
         }
+    }
+
+    /**
+     * Fails an overdue call that has a timeout of its own. That timeout says nothing about the server's health, so the
+     * request stays pending until the client's timeout.
+     */
+    private boolean detachCall(Pending pending) {
+        if (!(pending.handler instanceof Call<?> call) || !call.hasOwnTimeout()) {
+            return false;
+        }
+        pending.handler = SteleClient.IGNORE_REPLY;
+        pending.deadlineNs = pending.sentNs + timeoutNs;
+        call.isLost = false;
+        call.onFailure(
+                0, ErrorCode.DEADLINE_EXCEEDED, call.isWrite ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, Call.TIMED_OUT);
+        return true;
     }
 
     private void checkSilence(long silentNs) {

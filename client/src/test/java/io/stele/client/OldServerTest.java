@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stele.client.recipes.PrefixCache;
 import io.stele.transport.HeapBuffer;
+import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.ServerHelloEncoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.io.DataInputStream;
@@ -54,6 +57,26 @@ final class OldServerTest {
         } catch (IOException e) {
             if (!listener.isClosed()) {
                 throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    @Test
+    void shouldSendNoTraceContext() throws IOException {
+        try (ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            new Thread(() -> greet(listener), "old-server").start();
+            ClientContext context = new ClientContext()
+                    .endpoints("127.0.0.1:" + listener.getLocalPort())
+                    .exactlyOnce(false);
+            try (SteleClient client = SteleClient.connect(new ObservationsTest.Recorder().bind(context));
+                    Socket socket = accepted.get(0)) {
+                var unused = client.kv().put("k", "v");
+                DataInputStream in = new DataInputStream(socket.getInputStream());
+                HeapBuffer frame;
+                do {
+                    frame = new HeapBuffer(in.readNBytes(Integer.reverseBytes(in.readInt())));
+                } while (RequestFrame.templateId(frame, 0) != PutRequestDecoder.TEMPLATE_ID);
+                assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(frame, 0, frame.capacity()));
             }
         }
     }

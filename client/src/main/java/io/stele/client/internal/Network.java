@@ -17,6 +17,11 @@ public interface Network {
         /** Sends a request frame, which the link may keep and whose correlation ID is set. */
         void send(byte[] frame);
 
+        /** Likewise for a request that continues a span, which the value of a W3C {@code traceparent} header names. */
+        default void send(byte[] frame, String traceparent) {
+            send(frame);
+        }
+
         /** Sets the token of the requests that are sent after this call. */
         void credentials(String token);
 
