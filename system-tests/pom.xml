@@ -105,6 +105,33 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
+      <!-- What the manual's Java examples need beyond the dependencies above. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>manual-libraries</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <outputDirectory>${project.build.directory}/manual-libraries</outputDirectory>
+              <artifactItems>
+                <item><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>6.2.19</version></item>
+                <item><groupId>org.springframework</groupId><artifactId>spring-web</artifactId><version>6.2.19</version></item>
+                <item><groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>3.5.16</version></item>
+                <item><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>3.5.16</version></item>
+                <item><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId><version>4.3.0</version></item>
+                <item><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-context</artifactId><version>4.3.0</version></item>
+                <item><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>6.3.3</version></item>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The client's samples run against whole servers here. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

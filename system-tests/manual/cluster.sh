@@ -1,0 +1,158 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # shares variables with its pages and ../lib/manual.sh
+# Installs the cluster of docs/install.md, and operates it by the pages that build on it. This host is both m1 and the
+# workstation. There is no systemd, so two functions stand for it: they run the unit's command as the unit's user.
+declare -A member=()
+
+systemctl() {
+    case $* in
+        daemon-reload) ;;
+        'enable --now --no-block stele') start_unit ;;
+        'start stele') start_unit 'ready to serve' ;;
+        'stop stele') if [[ -n ${member[1]} ]]; then stop_member 1; fi ;;
+        'restart stele') stop_member 1 && start_unit 'ready to serve' ;;
+        'status stele') kill -0 "${member[1]}" ;;
+        'show --property MainPID --value stele') echo "${member[1]}" ;;
+        *) fail "cannot imitate: systemctl $*" ;;
+    esac
+}
+
+journalctl() { cat "$work/m1.log"; }
+
+start_unit() {
+    install -d -o stele -g stele -m 700 /var/lib/stele
+    background m1 "env -C /var/lib/stele setpriv --reuid stele --regid stele --clear-groups \
+        $(sed -n 's/^ExecStart=//p' /etc/systemd/system/stele.service)" "$@"
+    member[1]=$!
+}
+
+# start_other NUMBER [FLAGS]
+start_other() {
+    sed "s/^name: m1/name: m$1/; /^listen/s/10.0.0.1/10.0.0.$1/; s|/var/lib/stele/data|m$1.data|; s|/etc/stele/member|m$1|" \
+        /opt/stele/deploy/stele.yaml >"m$1.yaml"
+    background "m$1" "ip netns exec m$1 stele --config-file m$1.yaml ${2:-}"
+    member[$1]=$!
+}
+
+stop_member() {
+    end_process "${member[$1]}"
+    member[$1]=''
+}
+
+await_members() { for i in "$@"; do eventually "m$i is ready" curl -sf "http://10.0.0.$i:2381/readyz"; done; }
+id_of() { stelectl member list | awk -F', ' -v name="$1" '$3 == name { print $1 }'; }
+certify() { issue "$1" stele-member -addext "subjectAltName=$2" -addext extendedKeyUsage=serverAuth,clientAuth; }
+
+# A change of the membership is refused until the members have been connected for some seconds.
+run_when_allowed() {
+    run_to "$1"
+    take_command
+    eventually "$1" eval "$manual_command"
+    cp "$work/last-attempt.log" "$output"
+}
+
+mkdir -m 755 /run/workstation # the user stele must be able to enter it
+cd /run/workstation || exit
+cp "$home"/deploy/target/stele[-_]*.{deb,tar.gz} .
+mkdir -p /etc/bash_completion.d /etc/systemd/system
+
+page docs/install.md
+if apt-get install --simulate --no-download ./*.deb &>/dev/null; then
+    run 'apt-get install'
+    prints 'stele Version' /usr/bin/stele --version
+    dpkg --purge stele >/dev/null # the tarball is the alternative
+    userdel stele
+else
+    omit '^apt-get' "needs Debian and its Java package"
+fi
+run 'stele --version' "stele Version: $("${stele[@]}" --version | sed -n 's/^stele Version: //p')"
+run 'systemctl enable'
+for i in 2 3; do start_other $i; done
+await_members 1 2 3
+run 'endpoint status' true
+run 'auth enable' 'Authentication Enabled'
+instead 'pkcs12 -export' 'pkcs12 -export -passout pass:secret' # it would ask on the terminal
+
+page docs/monitoring.md
+
+page docs/runbook.md
+host=10.0.0.2
+run /health '"health":"true"'
+
+page docs/sizing.md
+
+page docs/upgrade.md
+run 'endpoint status' 'CLUSTER FEATURE LEVEL'
+
+page docs/security.md
+refused 'get other' 'permission denied'
+run 'get app/colour' blue
+run /v3/kv/range '"value":"Ymx1ZQ=="'
+run_to 'TLS handshake'
+if curl -s --cacert ca.crt https://10.0.0.1:2379/health; then fail "a client without a certificate was served"; fi
+eventually "the member logs the handshake" prints 'TLS handshake' journalctl
+run -gencrl
+install -m 640 -g stele ca.crl jwt.key /etc/stele
+for setting in auth-token client-crl-file audit-log-file; do block yaml $setting >>/etc/stele/stele.yaml; done
+systemctl restart stele
+if curl -s --cacert ca.crt --cert alice.crt --key alice.key https://10.0.0.1:2379/health; then fail "alice was served"; fi
+eventually "the member logs the revocation" prints 'is revoked by' journalctl
+run s_client notAfter
+id=$(id_of m1)
+issue bob bob
+if STELECTL_CERT=bob.crt STELECTL_KEY=bob.key stelectl get other 2>/dev/null; then fail "bob was served"; fi
+eventually "the denial is recorded" grep -q denied /var/lib/stele/audit.log
+run audit.log bob
+
+page docs/maintenance.md
+certify m4 IP:10.0.0.4
+run_when_allowed 'member add'
+joining="--initial-cluster-state existing --initial-cluster $(sed -n 's/^STELE_INITIAL_CLUSTER=//p' "$output")"
+start_other 4 "$joining"
+eventually "m4 has started" prints 'started, m4, .*2379' stelectl member list
+run_when_allowed 'member promote'
+run_when_allowed 'member replace'
+eventually "the old m2 stops by itself" has_ended "${member[2]}"
+rm -r m2.data
+start_other 2 "$joining"
+await_members 1 2 3 4
+run 'member update' updated
+run_when_allowed 'member remove'
+eventually "m4 stops by itself" has_ended "${member[4]}"
+await_members 1 2 3
+id=$(id_of m3)
+run move-leader 'Leadership transferred'
+run 'stelectl compaction' 'compacted revision'
+
+page docs/recovery.md
+interrupt
+run 'stele check' 'no damage found'
+run 'mv /var/lib/stele/data'
+sed -i 's/^initial-cluster-state: new/initial-cluster-state: existing/' /etc/stele/stele.yaml
+systemctl start stele
+await_members 1 2 3
+
+id_of_m2=$(id_of m2) id_of_m3=$(id_of m3)
+for i in 2 3; do
+    stop_member $i
+    ip -n m$i addr flush dev eth0
+    ip -n m$i addr add 10.0.0.1$i/24 dev eth0
+    certify m$i IP:10.0.0.1$i
+done
+for i in 2 3; do
+    start_other $i "--listen-client-urls https://10.0.0.1$i:2379 --listen-peer-urls https://10.0.0.1$i:2380 \
+        --listen-metrics-urls http://10.0.0.1$i:2381"
+done
+run_when_allowed id_of_m2
+run_when_allowed id_of_m3
+await_members 1 12 13
+
+for i in 2 3; do stop_member $i; done
+leave --force-new-cluster 'ready to serve'
+end_process "$(xargs <"/proc/$!/task/$!/children")" # the member that runuser has started
+systemctl start stele
+prints '^blue$' stelectl get app/colour
+prints '^1$' eval 'stelectl member list | wc -l'
+
+run 'stelectl usage' app/
+id=$(stelectl member add suspect --learner --peer-urls https://10.0.0.4:2380 | awk '$1 == "Member" { print $2 }')
+run 'member remove' removed
