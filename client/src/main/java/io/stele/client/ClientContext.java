@@ -271,7 +271,8 @@ public final class ClientContext {
 
     Connector newConnector(DialerContext sockets) {
         return networks == null
-                ? new SocketConnector(new Dialer(sockets.useEpoll(useEpoll).connectTimeoutNs(connectTimeoutNs)))
+                ? new SocketConnector(
+                        new Dialer(sockets.useEpoll(useEpoll).connectTimeoutNs(connectTimeoutNs)), this, tls)
                 : new NetworkConnector(networks.get(), scheduler);
     }
 

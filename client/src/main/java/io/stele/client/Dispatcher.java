@@ -28,7 +28,7 @@ final class Dispatcher {
     private final ClientContext context;
     private final Connector connector;
     private final ConnectionSlot[] connectionSlots;
-    private final DedupSessions dedupSessions;
+    final DedupSessions dedupSessions;
     final Backlog backlog;
 
     /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */

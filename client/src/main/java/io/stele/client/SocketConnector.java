@@ -5,7 +5,7 @@ import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerHandler;
 
 /** Connects over sockets, with Stele's own protocol. */
-record SocketConnector(Dialer dialer) implements Connector {
+record SocketConnector(Dialer dialer, ClientContext context, ClientTls tlsSettings) implements Connector {
     @Override
     public void open(Endpoint endpoint, Dialer.Security tls, ServerHandler handler) {
         dialer.open(endpoint.host(), endpoint.port(), tls, handler);
