@@ -227,6 +227,8 @@
                     exports io.stele.client;
                     exports io.stele.client.metrics;
                     exports io.stele.client.recipes;
+                    exports io.stele.client.internal to io.stele.client.etcd;
+                    uses io.stele.client.internal.EtcdTransport;
                   }
                 </moduleInfoSource>
               </module>

@@ -113,6 +113,18 @@ public final class ClientTls {
         return Dialer.Security.ofEngines(this::newEngine);
     }
 
+    /** For a connection that does not use the client's own Netty. */
+    SSLEngine newJdkEngine(String host, int port) {
+        if (contexts != null) {
+            return newEngine(host, port);
+        }
+        // This context's trust manager verifies the host name itself.
+        SSLEngine engine =
+                loadFiles().jdkClientContext().createSSLEngine(serverName.isEmpty() ? host : serverName, port);
+        engine.setUseClientMode(true);
+        return engine;
+    }
+
     private SSLEngine newEngine(String host, int port) {
         SSLEngine engine = contexts.get().createSSLEngine(serverName.isEmpty() ? host : serverName, port);
         engine.setUseClientMode(true);

@@ -41,6 +41,7 @@ final class ConnectionSlot {
     private final HeapBuffer membersRequest = new HeapBuffer(new RequestWriter().memberList(false));
     private int turn;
     private int failureCount;
+    private boolean hasConnected;
     private boolean isClosed;
 
     /** The session with a leader lookup in progress, or null. */
@@ -98,6 +99,11 @@ final class ConnectionSlot {
         client.dispatcher.backlog.drain(); // the replies have freed capacity
     }
 
+    /** Whether streamed ranges use this connection. */
+    boolean carriesStreams() {
+        return client.isForStreams() || context.directCallbacks;
+    }
+
     boolean isClusterMode() {
         return context.isCluster();
     }
@@ -131,6 +137,7 @@ final class ConnectionSlot {
     }
 
     void opened(Session opened) {
+        boolean isReconnection;
         synchronized (this) {
             if (isClosed || opened != dialled) {
                 opened.close();
@@ -143,6 +150,9 @@ final class ConnectionSlot {
             if (!client.isForStreams()) {
                 client.history().onConnecting(opened.identity().clusterId());
             }
+            client.dispatcher.dedupSessions.onConnected(!opened.isEtcd());
+            isReconnection = hasConnected;
+            hasConnected = true;
             dialled = null;
             failureCount = 0;
             slowDialCount = 0;
@@ -158,6 +168,10 @@ final class ConnectionSlot {
         client.slotOpened();
         if (!authenticator().isLoginPending()) {
             lookUpLeader(opened);
+        }
+        if (isReconnection && opened.isEtcd() && authenticator().hasCredentials()) {
+            // A restored etcd does not reject an older simple token: it waits for the log index that the token names.
+            var unused = authenticator().refresh(authenticator().token()); // requests report a failed login
         }
     }
 

@@ -89,6 +89,14 @@ final class DedupSessions {
         sessionsMax = 1 + context.inFlightMax * context.connectionCount / 64;
     }
 
+    /**
+     * Writes to etcd get no number, and so are not retried once they may have been applied. One that was numbered for
+     * Stele is never sent to etcd: the connection rejects it like a write of an evicted session.
+     */
+    synchronized void onConnected(boolean canDeduplicate) {
+        isUnsupported = !canDeduplicate;
+    }
+
     /** Whether a request is a write that is to be deduplicated. */
     boolean appliesTo(Call<?> call) {
         if (!isExactlyOnce) {
@@ -236,6 +244,8 @@ final class DedupSessions {
         synchronized (this) {
             call.dedupSession.isLost = true;
             sessions.remove(call.dedupSession);
+            call.request.putLong(SESSION_OFFSET, 0, LITTLE_ENDIAN); // it may be sent again without a number
+            call.request.putLong(SEQUENCE_OFFSET, 0, LITTLE_ENDIAN);
             call.dedupSession = null;
             mustOpen = !waiting.isEmpty() && mustOpen();
         }

@@ -162,6 +162,14 @@ final class Session implements ServerHandler {
         return connection.wireVersion() >= IndexFrames.SCHEMA_VERSION_MIN;
     }
 
+    boolean isEtcd() {
+        return LinkConnection.isEtcd(connection);
+    }
+
+    boolean carriesStreams() {
+        return connectionSlot.carriesStreams();
+    }
+
     // ---- any thread
 
     /** Sends an encoded request under a new correlation ID. Returns a {@link SendResult}. */
@@ -546,6 +554,9 @@ final class Session implements ServerHandler {
         Outcome outcome = pending.isWrite ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
         if (handler instanceof Call<?> call) {
             call.isLost = code == ErrorCode.UNAVAILABLE;
+        }
+        if (connection instanceof LinkConnection linked) {
+            linked.cancel(pending.correlationId);
         }
         done(pending);
         handler.onFailure(token, code, outcome, text);

@@ -1,14 +1,47 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.internal.EtcdTransport;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.ServerHandler;
+import java.util.ServiceLoader;
 
-/** Connects over sockets, with Stele's own protocol. */
-record SocketConnector(Dialer dialer, ClientContext context, ClientTls tlsSettings) implements Connector {
+/** Connects over sockets: with Stele's own protocol, or with gRPC if the server turns out to be etcd. */
+final class SocketConnector implements Connector {
+    final Dialer dialer;
+    final ClientContext context;
+
+    /** Null for the default settings. */
+    final ClientTls tlsSettings;
+
+    /** Null until a server has rejected Stele's protocol. */
+    private volatile EtcdTransport etcd;
+
+    private volatile boolean isClosing;
+
+    SocketConnector(Dialer dialer, ClientContext context, ClientTls tlsSettings) {
+        this.dialer = dialer;
+        this.context = context;
+        this.tlsSettings = tlsSettings;
+    }
+
     @Override
     public void open(Endpoint endpoint, Dialer.Security tls, ServerHandler handler) {
-        dialer.open(endpoint.host(), endpoint.port(), tls, handler);
+        new ServerDetection(this, endpoint, tls, handler).dialStele();
+    }
+
+    boolean isClosing() {
+        return isClosing;
+    }
+
+    /** Returns null without {@code stele-client-etcd}. Only the dialer's threads call it, so never after closing. */
+    synchronized EtcdTransport etcd() {
+        if (etcd == null) {
+            etcd = ServiceLoader.load(EtcdTransport.class, EtcdTransport.class.getClassLoader())
+                    .findFirst()
+                    .orElse(null);
+        }
+        return etcd;
     }
 
     @Override
@@ -23,11 +56,15 @@ record SocketConnector(Dialer dialer, ClientContext context, ClientTls tlsSettin
 
     @Override
     public boolean inNetworkThread() {
-        return dialer.inNetworkThread();
+        return dialer.inNetworkThread() || (etcd != null && etcd.inNetworkThread());
     }
 
     @Override
     public void close() {
+        isClosing = true;
         dialer.close();
+        if (etcd != null) {
+            etcd.close();
+        }
     }
 }

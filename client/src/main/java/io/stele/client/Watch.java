@@ -37,6 +37,8 @@ public final class Watch implements AutoCloseable {
     /** The client's restore count when this watch's revisions were determined. */
     volatile long restoreCount;
 
+    volatile boolean isOnEtcd;
+
     private boolean isDisconnected;
 
     /** The buffered events of an incomplete revision. */
@@ -101,6 +103,14 @@ public final class Watch implements AutoCloseable {
      */
     public void requestProgress() {
         client.requestProgress(this);
+    }
+
+    /**
+     * Whether {@link #requestProgress} may report an old revision although the watch has caught up. That is so on etcd,
+     * which does not answer every progress request, and whose older releases can answer before they send the events.
+     */
+    public boolean mayUnderstateProgress() {
+        return isOnEtcd;
     }
 
     /** Cancels the watch. Apart from a call that has already begun, the listener receives only {@code onEnd}. */

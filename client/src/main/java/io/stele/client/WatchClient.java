@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.internal.EtcdTransport;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
@@ -465,7 +466,9 @@ public final class WatchClient implements AutoCloseable {
                 return error.code();
             }
         }
-        return text.startsWith(IndexFrames.UNSUPPORTED) ? ErrorCode.UNIMPLEMENTED : ErrorCode.INVALID_ARGUMENT;
+        return text.startsWith(IndexFrames.UNSUPPORTED) || text.equals(EtcdTransport.NO_INDEXES)
+                ? ErrorCode.UNIMPLEMENTED
+                : ErrorCode.INVALID_ARGUMENT;
     }
 
     static SteleException lost(String text) {

@@ -120,6 +120,7 @@ final class WatchConnection implements ServerHandler {
 
     void create(Watch watch) {
         watch.state = Watch.State.CREATING;
+        watch.isOnEtcd = LinkConnection.isEtcd(connection);
         queued.add(new Create(watch, watch.watchId));
         send();
     }

@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
  * <p>It names none of the types that the client's jar relocates, so another module can implement it. Receivers and
  * tasks run on one network thread.
  */
-public interface Network {
+public interface Network extends EventLoop {
     /** What a server says of itself when a connection opens. */
     record Server(long clusterId, long memberId, String name, String version, int wireVersion, int frameLengthMax) {}
 
@@ -25,6 +25,9 @@ public interface Network {
         /** Sets the token of the requests that are sent after this call. */
         void credentials(String token);
 
+        /** The reply to this request is no longer awaited. The request may still take effect. */
+        default void cancel(long correlationId) {}
+
         /** Closes the connection. {@link Receiver#onClosed} follows. */
         void close();
     }
@@ -36,20 +39,15 @@ public interface Network {
         /** One reply frame, valid only during the call. */
         void onReply(DirectBuffer buffer, int offset, int length);
 
+        /** The server takes no new requests. Returns whether the receiver closes the link after its last reply. */
+        boolean onGoodbye(String text);
+
         /** The connection has closed or could not be opened. This is the last call. */
         void onClosed(String text);
     }
 
     /** Starts to connect, and returns at once. */
     void open(String host, int port, boolean isTls, Receiver receiver);
-
-    /** Runs a task on the network thread, in the order of submission. */
-    void execute(Runnable task);
-
-    /** Runs a task on the network thread after a delay. */
-    void schedule(Runnable task, long delayNs);
-
-    boolean inNetworkThread();
 
     /** Runs the tasks that are due, closes all connections, and ignores all further tasks. */
     void close();

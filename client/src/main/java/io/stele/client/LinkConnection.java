@@ -1,0 +1,141 @@
+package io.stele.client;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.client.internal.EventLoop;
+import io.stele.client.internal.Network;
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.SendResult;
+import io.stele.transport.TraceParent;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.dial.ServerConnection;
+import io.stele.transport.dial.ServerHandler;
+import io.stele.transport.dial.ServerIdentity;
+import org.agrona.DirectBuffer;
+
+/** Gives a {@link Network.Link} the behaviour that the handlers of sockets expect. */
+final class LinkConnection implements ServerConnection, Network.Receiver {
+    private final EventLoop loop;
+    private final Scheduler scheduler;
+    private final ServerHandler handler;
+    private final boolean isEtcd;
+    private boolean isBatchOpen;
+    private volatile Network.Link link;
+    private volatile int wireVersion;
+    private volatile boolean isClosed;
+
+    LinkConnection(EventLoop loop, Scheduler scheduler, ServerHandler handler, boolean isEtcd) {
+        this.loop = loop;
+        this.scheduler = scheduler;
+        this.handler = handler;
+        this.isEtcd = isEtcd;
+    }
+
+    static boolean isEtcd(ServerConnection connection) {
+        return connection instanceof LinkConnection linked && linked.isEtcd;
+    }
+
+    /** Call on the connection's thread, when a request's reply is no longer awaited. */
+    void cancel(long correlationId) {
+        link.cancel(correlationId);
+    }
+
+    @Override
+    public void onOpen(Network.Link opened, Network.Server server) {
+        link = opened;
+        wireVersion = server.wireVersion();
+        handler.onConnected(
+                this,
+                new ServerIdentity(
+                        server.clusterId(),
+                        server.memberId(),
+                        server.name(),
+                        server.version(),
+                        server.frameLengthMax(),
+                        Integer.MAX_VALUE));
+    }
+
+    @Override
+    public void onReply(DirectBuffer buffer, int offset, int length) {
+        handler.onReply(buffer, offset, length);
+        if (!isEtcd) {
+            handler.onRepliesRead();
+        } else if (!isBatchOpen) { // the task runs after all that one read from the socket has brought
+            isBatchOpen = true;
+            loop.execute(this::endBatch);
+        }
+    }
+
+    private void endBatch() {
+        isBatchOpen = false;
+        handler.onRepliesRead();
+    }
+
+    @Override
+    public boolean onGoodbye(String text) {
+        return handler.onGoodbye(text);
+    }
+
+    @Override
+    public void onClosed(String text) {
+        isClosed = true;
+        handler.onClosed(text);
+    }
+
+    @Override
+    public int send(DirectBuffer request, int offset, int length, long correlationId) {
+        return send(request, offset, length, correlationId, null);
+    }
+
+    @Override
+    public int send(DirectBuffer request, int offset, int length, long correlationId, TraceParent parent) {
+        if (isClosed) {
+            return SendResult.CLOSED;
+        }
+        byte[] frame = new byte[length];
+        request.getBytes(offset, frame);
+        new HeapBuffer(frame).putLong(MessageHeaderDecoder.ENCODED_LENGTH, correlationId, LITTLE_ENDIAN);
+        loop.execute(() -> write(frame, correlationId, parent));
+        return SendResult.QUEUED;
+    }
+
+    private void write(byte[] frame, long correlationId, TraceParent parent) {
+        if (isClosed) {
+            handler.onUnsent(correlationId);
+            return;
+        }
+        handler.onSending(scheduler.nanoTime());
+        handler.onSent(correlationId);
+        if (parent == null) {
+            link.send(frame);
+        } else {
+            link.send(frame, parent.toString());
+        }
+    }
+
+    @Override
+    public int wireVersion() {
+        return wireVersion;
+    }
+
+    @Override
+    public int setCredentials(String token) {
+        loop.execute(() -> link.credentials(token));
+        return isClosed ? SendResult.CLOSED : SendResult.QUEUED;
+    }
+
+    @Override
+    public void schedule(Runnable task, long delayNs) {
+        loop.schedule(task, delayNs);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return !isClosed;
+    }
+
+    @Override
+    public void close() {
+        loop.execute(link::close);
+    }
+}

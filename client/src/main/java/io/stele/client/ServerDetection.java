@@ -1,0 +1,230 @@
+package io.stele.client;
+
+import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.internal.EtcdTransport;
+import io.stele.client.internal.EventLoop;
+import io.stele.client.internal.Network;
+import io.stele.transport.dial.Dialer;
+import io.stele.transport.dial.ServerConnection;
+import io.stele.transport.dial.ServerHandler;
+import io.stele.transport.dial.ServerIdentity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.util.List;
+import java.util.ServiceConfigurationError;
+import org.agrona.DirectBuffer;
+
+/**
+ * Opens one connection in the protocol that the server speaks. Nothing is remembered between connections, because a
+ * migration changes the server behind an address.
+ *
+ * <pre>
+ *   Stele's handshake --rejected--&gt; gRPC's --answered--&gt; Stele's again --rejected--&gt; etcd
+ * </pre>
+ *
+ * <p>A proxy also closes connections while Stele starts behind it, and Stele answers gRPC too. Without the third step,
+ * such a client would do without deduplication and selectors for as long as its connection lasts.
+ */
+final class ServerDetection implements ServerHandler {
+    /** How a handshake ends at a server that accepts connections but does not know Stele's protocol. */
+    private static final List<String> REJECTIONS = List.of(
+            "closed the connection",
+            "protocol error: not a Stele server",
+            "Connection reset",
+            "error(-104)", // the same from epoll, in any locale
+            "Broken pipe",
+            "no_application_protocol");
+
+    private final SocketConnector connector;
+    private final Endpoint endpoint;
+    private final Dialer.Security tls;
+    private final ServerHandler handler;
+
+    /** The chosen address of a host name, which all steps use. */
+    private volatile InetAddress address;
+
+    /** The gRPC connection that awaits the third step, or null. */
+    private volatile Candidate candidate;
+
+    private boolean isStele;
+
+    ServerDetection(SocketConnector connector, Endpoint endpoint, Dialer.Security tls, ServerHandler handler) {
+        this.connector = connector;
+        this.endpoint = endpoint;
+        this.tls = tls;
+        this.handler = handler;
+    }
+
+    void dialStele() {
+        connector.dialer.open(endpoint.host(), endpoint.port(), tls, this);
+    }
+
+    @Override
+    public InetAddress chooseAddress(List<InetAddress> addresses) {
+        if (address == null) {
+            address = handler.chooseAddress(addresses);
+        }
+        return address;
+    }
+
+    @Override
+    public void onConnected(ServerConnection connection, ServerIdentity server) {
+        isStele = true;
+        if (candidate != null) {
+            candidate.loop.execute(candidate.link::close);
+        }
+        handler.onConnected(connection, server);
+    }
+
+    @Override
+    public void onClosed(String text) {
+        if (isStele) {
+            handler.onClosed(text);
+        } else if (candidate != null) {
+            candidate.loop.execute(() -> candidate.decide(text));
+        } else if (isRejection(text) && !connector.isClosing()) {
+            dialEtcd(text);
+        } else {
+            handler.onClosed(text);
+        }
+    }
+
+    private static boolean isRejection(String text) {
+        return REJECTIONS.stream().anyMatch(text::contains);
+    }
+
+    private void dialEtcd(String rejection) {
+        EtcdTransport etcd;
+        EtcdTransport.Target target;
+        try {
+            etcd = connector.etcd();
+            target = etcd == null ? null : target();
+        } catch (RuntimeException | ServiceConfigurationError | LinkageError e) {
+            handler.onClosed(rejection + "; cannot try etcd's protocol: " + e);
+            return;
+        }
+        if (etcd == null) {
+            handler.onClosed(rejection + "; if the server is etcd, add the dependency io.stele:stele-client-etcd");
+            return;
+        }
+        // Watches keep their state on one thread. Requests may use any, and save two thread switches on gRPC's own.
+        EventLoop loop = handler instanceof Session ? etcd : connector;
+        etcd.open(target, loop, new Candidate(loop, rejection));
+    }
+
+    private EtcdTransport.Target target() {
+        ClientTls settings = connector.tlsSettings == null ? ClientTls.DEFAULT : connector.tlsSettings;
+        String host = endpoint.isUnix() ? "localhost" : endpoint.host();
+        return new EtcdTransport.Target(
+                socketAddress(),
+                endpoint.isUnix() ? host : endpoint.toString(),
+                tls == null ? null : settings.newJdkEngine(host, Math.max(0, endpoint.port())),
+                connector.context.connectTimeoutNs,
+                handler instanceof Session session && session.carriesStreams());
+    }
+
+    private SocketAddress socketAddress() {
+        if (endpoint.isUnix()) {
+            return UnixDomainSocketAddress.of(endpoint.host());
+        }
+        return address == null // the host is an IP address
+                ? new InetSocketAddress(endpoint.host(), endpoint.port())
+                : new InetSocketAddress(address, endpoint.port());
+    }
+
+    @Override
+    public void onSending(long nowNs) {
+        handler.onSending(nowNs);
+    }
+
+    @Override
+    public void onSent(long correlationId) {
+        handler.onSent(correlationId);
+    }
+
+    @Override
+    public void onReply(DirectBuffer buffer, int offset, int length) {
+        handler.onReply(buffer, offset, length);
+    }
+
+    @Override
+    public void onRepliesRead() {
+        if (isStele) {
+            handler.onRepliesRead();
+        }
+    }
+
+    @Override
+    public void onUnsent(long correlationId) {
+        handler.onUnsent(correlationId);
+    }
+
+    @Override
+    public boolean onGoodbye(String text) {
+        return handler.onGoodbye(text);
+    }
+
+    @Override
+    public void onTlsFailure(String text) {
+        handler.onTlsFailure(text);
+    }
+
+    /** A gRPC connection, which the handler gets only once the server is known not to be Stele. */
+    private final class Candidate implements Network.Receiver {
+        private final EventLoop loop;
+        private final String rejection;
+        private Network.Link link;
+        private Network.Server server;
+        private LinkConnection accepted;
+        private boolean isClosed;
+
+        Candidate(EventLoop loop, String rejection) {
+            this.loop = loop;
+            this.rejection = rejection;
+        }
+
+        @Override
+        public void onOpen(Network.Link opened, Network.Server identity) {
+            link = opened;
+            server = identity;
+            candidate = this;
+            connector.execute(() -> {
+                if (!connector.isClosing()) {
+                    dialStele();
+                }
+            });
+        }
+
+        void decide(String text) {
+            if (isRejection(text) && !isClosed) {
+                accepted = new LinkConnection(loop, connector.context.scheduler, handler, true);
+                accepted.onOpen(link, server);
+            } else {
+                link.close();
+                handler.onClosed(text);
+            }
+        }
+
+        @Override
+        public void onReply(DirectBuffer buffer, int offset, int length) {
+            accepted.onReply(buffer, offset, length);
+        }
+
+        @Override
+        public boolean onGoodbye(String text) {
+            return accepted != null && accepted.onGoodbye(text);
+        }
+
+        @Override
+        public void onClosed(String text) {
+            isClosed = true;
+            if (accepted != null) {
+                accepted.onClosed(endpoint + ": " + text);
+            } else if (link == null) {
+                handler.onClosed(rejection + "; with etcd's protocol: " + text);
+            }
+        }
+    }
+}
