@@ -38,6 +38,7 @@ import java.util.function.Consumer;
 public final class PrefixCache implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PROGRESS_MIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long COMPARE_AFTER_NS = 4 * PROGRESS_MIN_NS;
     private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
 
     /** The cached keys as they were at one revision. Immutable. */
@@ -55,6 +56,9 @@ public final class PrefixCache implements AutoCloseable {
     private TreeMap<Bytes, KeyValue> pairs = new TreeMap<>();
     private long revision;
 
+    /** Keys that were created and deleted again before {@link #revision}, while their late events are reported. */
+    private final TreeMap<Bytes, KeyValue> shortLived = new TreeMap<>();
+
     /** A copy of the pairs, made on demand; null after a change. */
     private NavigableMap<Bytes, KeyValue> frozen;
 
@@ -68,7 +72,12 @@ public final class PrefixCache implements AutoCloseable {
     private volatile Watch watch;
     private Updates updates;
     private boolean isFailing;
+
+    /** False while the keys are listed again, because the listing may be older than a comparison with the store. */
+    private boolean isFollowing;
+
     private boolean isPolling;
+    private boolean isComparing;
     private volatile boolean isClosed;
 
     private PrefixCache(
@@ -200,8 +209,33 @@ public final class PrefixCache implements AutoCloseable {
                 if (isPolling) {
                     if (watch != null) {
                         watch.requestProgress();
+                        if (delayNs >= COMPARE_AFTER_NS && watch.mayUnderstateProgress() && !isComparing) {
+                            isComparing = true;
+                            client.scheduler().execute(this::compareWithStore);
+                        }
                     }
                     pollProgress(Math.min(RETRY_NS, 2 * delayNs));
+                }
+            }
+        });
+    }
+
+    /** If the store has as many keys as the cache and none is newer, the cache already shows the store's revision. */
+    private void compareWithStore() {
+        long count = client.restoreCount();
+        long shown = revision();
+        GetOptions newer =
+                listOptions.withModRevisions(shown + 1, 0).withKeysOnly().withLimit(1);
+        var unused = client.kv().get(prefix, newer).whenComplete((found, failure) -> {
+            synchronized (this) {
+                isComparing = false; // after a failure, the next poll compares again
+                boolean isUnmoved = revision == shown && restoreCount == count && count == client.restoreCount();
+                if (failure == null
+                        && isUnmoved
+                        && isFollowing
+                        && found.pairs().isEmpty()
+                        && found.count() == pairs.size()) {
+                    advance(found.header().revision());
                 }
             }
         });
@@ -305,6 +339,7 @@ public final class PrefixCache implements AutoCloseable {
             watch.close();
             return false;
         }
+        isFollowing = true;
         if (!isFailing) { // otherwise the watch may be refused again
             staleness.end();
         }
@@ -344,6 +379,8 @@ public final class PrefixCache implements AutoCloseable {
         old.forEach((key, previous) ->
                 changes.add(new WatchEvent(true, new KeyValue(key, Bytes.EMPTY, 0, listedAt, 0, 0), previous)));
         frozen = null;
+        shortLived.clear();
+        revision = listedAt; // lower after a restore
         advance(listedAt);
         return changes;
     }
@@ -352,7 +389,8 @@ public final class PrefixCache implements AutoCloseable {
         List<WatchEvent> changes = new ArrayList<>();
         for (WatchEvent event : batch.events()) {
             KeyValue pair = event.pair();
-            KeyValue previous = event.isDelete() ? pairs.remove(pair.key()) : pairs.put(pair.key(), pair);
+            TreeMap<Bytes, KeyValue> changed = pair.modRevision() > revision ? pairs : shortLived;
+            KeyValue previous = event.isDelete() ? changed.remove(pair.key()) : changed.put(pair.key(), pair);
             changes.add(new WatchEvent(event.isDelete(), pair, previous));
         }
         frozen = null;
@@ -361,7 +399,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private synchronized void advance(long reached) {
-        revision = reached;
+        revision = Math.max(revision, reached);
         for (Waiter waiter : List.copyOf(waiters)) {
             if (waiter.restoreCount < restoreCount && waiters.remove(waiter)) {
                 client.scheduler()
@@ -440,6 +478,9 @@ public final class PrefixCache implements AutoCloseable {
         public void onEnd(WatchEnd end) {
             if (!isCurrent()) {
                 return;
+            }
+            synchronized (PrefixCache.this) {
+                isFollowing = false;
             }
             staleness.begin();
             switch (end.cause()) {
