@@ -27,6 +27,7 @@
     <module>backup</module>
     <module>server</module>
     <module>client</module>
+    <module>client-etcd</module>
     <module>ctl</module>
     <module>testkit</module>
     <module>gateway</module>

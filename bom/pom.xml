@@ -24,6 +24,11 @@
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>
+        <artifactId>stele-client-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
         <artifactId>stele-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -33,6 +33,7 @@
 <#assign complete = ["org.bouncycastle", "org.hdrhistogram", "org.openjdk.jmh", "org.slf4j", "org.webjars.npm"]/>
 Stele includes the following libraries, unmodified, in lib/. Each remains under its own license. Sources are published
 on Maven Central under the same coordinates. The client's jar contains a copy of Netty in a renamed package.
+The jar of stele-client-etcd contains such copies of gRPC, Guava, Netty, PerfMark and Protocol Buffers.
 
 License and notice files that a library ships are inside its jar. For the other libraries, this file has the notices,
 and at its end the BSD 3-Clause and MIT licenses. Apache 2.0 is in LICENSE, and other licenses are in licenses/.

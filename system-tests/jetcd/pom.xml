@@ -80,6 +80,23 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-client-etcd</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only so that it is packaged first. -->
     <dependency>
       <groupId>io.stele</groupId>
@@ -96,6 +113,12 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>${jetcd.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The annotations on gRPC's classes, without which the compiler warns. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,0 +1,258 @@
+package io.stele.client.etcd;
+
+import io.stele.client.internal.EtcdTransport;
+import io.stele.client.internal.Network;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.transport.ApiError;
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.MalformedMessageException;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.MessageTable;
+import io.stele.transport.ReplySplitter;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.AuthChangeRequestDecoder;
+import io.stele.transport.codec.AuthReadRequestDecoder;
+import io.stele.transport.codec.AuthenticateRequestDecoder;
+import io.stele.transport.codec.CompactRequestDecoder;
+import io.stele.transport.codec.DefragmentRequestDecoder;
+import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.DowngradeRequestDecoder;
+import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.codec.HashKvRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.IndexDropRequestDecoder;
+import io.stele.transport.codec.IndexListRequestDecoder;
+import io.stele.transport.codec.LeaseGrantRequestDecoder;
+import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.transport.codec.LeaseLeasesRequestDecoder;
+import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MemberListRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MoveLeaderRequestDecoder;
+import io.stele.transport.codec.OpenSessionRequestDecoder;
+import io.stele.transport.codec.PingReplyEncoder;
+import io.stele.transport.codec.PingRequestDecoder;
+import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
+import io.stele.transport.codec.SelectWatchRequestDecoder;
+import io.stele.transport.codec.SnapshotRequestDecoder;
+import io.stele.transport.codec.StatusRequestDecoder;
+import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.transport.codec.WatchCancelRequestDecoder;
+import io.stele.transport.codec.WatchCreateRequestDecoder;
+import io.stele.transport.codec.WatchProgressRequestDecoder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** One connection to a member of etcd, which looks to the client like one to Stele. It runs entirely on its loop. */
+final class EtcdLink implements Network.Link {
+    /** etcd does not tell its limit, and rejects what exceeds it. */
+    private static final int FRAME_LENGTH_MAX = 64 * 1024 * 1024;
+
+    /** The exchange of the handshake ends before the client can send a request. */
+    private static final long HANDSHAKE_ID = -1;
+
+    final GrpcConnection connection;
+    final EtcdTransport.Target target;
+    final ReplyWriter replies;
+    final RequestOrder order;
+    private final Network.Receiver receiver;
+    private final Consumer<EtcdLink> onClosed;
+    private final Map<Long, Exchange> exchanges = new LinkedHashMap<>();
+    private Caller caller = Caller.ANONYMOUS;
+    private boolean isTokenUsable = true;
+
+    /** Null until the handshake is done. */
+    private Watches watches;
+
+    private boolean isClosed;
+
+    EtcdLink(
+            GrpcConnection connection,
+            EtcdTransport.Target target,
+            Network.Receiver receiver,
+            Consumer<EtcdLink> onClosed) {
+        this.connection = connection;
+        this.target = target;
+        this.receiver = receiver;
+        this.onClosed = onClosed;
+        replies = new ReplyWriter(receiver);
+        order = new RequestOrder(task -> connection.loop.execute(() -> guarded(task)));
+    }
+
+    void open() {
+        Exchange handshake = new Exchange(this, HANDSHAKE_ID, caller);
+        schedule(
+                () -> {
+                    if (watches == null) {
+                        close("no handshake in time");
+                    }
+                },
+                target.timeoutNs());
+        guarded(() -> MemberCalls.identify(
+                handshake,
+                (header, version) -> {
+                    handshake.end();
+                    onIdentified(header, version);
+                },
+                failure -> close(connection.explain(failure))));
+    }
+
+    private void onIdentified(ResponseHeader header, EtcdVersion version) {
+        watches = new Watches(this, version.ordersProgress());
+        replies.expectCluster(header.getClusterId());
+        connection.observe(() -> guarded(this::onDraining), () -> close("the server closed the connection"));
+        receiver.onOpen(
+                this,
+                new Network.Server(
+                        header.getClusterId(),
+                        header.getMemberId(),
+                        "",
+                        version.text(),
+                        MessageHeaderDecoder.SCHEMA_VERSION,
+                        FRAME_LENGTH_MAX));
+    }
+
+    private void onDraining() {
+        String text = "the server is closing the connection";
+        if (!receiver.onGoodbye(text)) {
+            close(text);
+        }
+    }
+
+    /** Whether a new call can reach the server. The handshake's call opens the socket. */
+    boolean isUsable() {
+        return watches == null || connection.isReady();
+    }
+
+    @Override
+    public void send(byte[] frame) {
+        send(frame, null);
+    }
+
+    @Override
+    public void send(byte[] frame, String traceparent) {
+        guarded(() -> {
+            HeapBuffer buffer = new HeapBuffer(frame);
+            if (RequestFrame.check(buffer, 0, frame.length) != GoodbyeReason.CLOSING) {
+                throw new MalformedMessageException("the frame is not a request");
+            }
+            MessageSequence request = new MessageSequence().first(buffer, 0, frame.length);
+            long correlationId = ReplySplitter.correlationId(buffer, 0);
+            Exchange exchange = new Exchange(this, correlationId, new Caller(caller.token(), false, traceparent));
+            exchanges.put(correlationId, exchange);
+            if (request.sessionId() != 0) { // numbered for Stele: the client would repeat it, and etcd apply it twice
+                exchange.fail(Failure.of(ApiError.SESSION_NOT_FOUND));
+            } else if (!isTokenUsable) {
+                exchange.fail(Failure.of(ApiError.INVALID_AUTH_TOKEN));
+            } else {
+                route(exchange, request);
+            }
+        });
+    }
+
+    private void route(Exchange exchange, MessageSequence request) {
+        switch (request.templateId()) {
+            case PutRequestDecoder.TEMPLATE_ID -> KvCalls.put(exchange, request);
+            case RangeRequestDecoder.TEMPLATE_ID -> KvCalls.range(exchange, request);
+            case DeleteRangeRequestDecoder.TEMPLATE_ID -> KvCalls.delete(exchange, request);
+            case TxnRequestDecoder.TEMPLATE_ID -> KvCalls.txn(exchange, request);
+            case CompactRequestDecoder.TEMPLATE_ID -> KvCalls.compact(exchange, request);
+            case LeaseGrantRequestDecoder.TEMPLATE_ID -> LeaseCalls.grant(exchange, request);
+            case LeaseRevokeRequestDecoder.TEMPLATE_ID -> LeaseCalls.revoke(exchange, request);
+            case LeaseKeepAliveRequestDecoder.TEMPLATE_ID -> LeaseCalls.keepAlive(exchange, request);
+            case LeaseTimeToLiveRequestDecoder.TEMPLATE_ID -> LeaseCalls.timeToLive(exchange, request);
+            case LeaseLeasesRequestDecoder.TEMPLATE_ID -> LeaseCalls.list(exchange);
+            case WatchCreateRequestDecoder.TEMPLATE_ID -> watches.create(exchange, request);
+            case WatchCancelRequestDecoder.TEMPLATE_ID -> watches.cancel(exchange, request);
+            case WatchProgressRequestDecoder.TEMPLATE_ID -> watches.progress(exchange);
+            case PingRequestDecoder.TEMPLATE_ID ->
+                MemberCalls.ping(exchange, () -> exchange.acknowledge(new PingReplyEncoder(), ReplyWriter.NO_HEADER));
+            case MemberListRequestDecoder.TEMPLATE_ID -> MemberCalls.list(exchange, request);
+            case MemberChangeRequestDecoder.TEMPLATE_ID -> MemberCalls.change(exchange, request);
+            case StatusRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.status(exchange);
+            case MoveLeaderRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.moveLeader(exchange, request);
+            case AlarmRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.alarm(exchange, request);
+            case SnapshotRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.snapshot(exchange);
+            case DefragmentRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.defragment(exchange);
+            case DowngradeRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.downgrade(exchange, request);
+            case HashKvRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.hashKv(exchange, request);
+            case AuthenticateRequestDecoder.TEMPLATE_ID -> AuthCalls.authenticate(exchange, request);
+            case AuthChangeRequestDecoder.TEMPLATE_ID -> AuthCalls.change(exchange, request);
+            case AuthReadRequestDecoder.TEMPLATE_ID -> AuthCalls.read(exchange, request);
+            // Not UNIMPLEMENTED, which would turn deduplication off even if the client has moved to Stele since.
+            case OpenSessionRequestDecoder.TEMPLATE_ID -> exchange.fail(Failure.of(ApiError.SESSION_NOT_FOUND));
+            case SelectRequestDecoder.TEMPLATE_ID,
+                    SelectWatchRequestDecoder.TEMPLATE_ID,
+                    IndexCreateRequestDecoder.TEMPLATE_ID,
+                    IndexDropRequestDecoder.TEMPLATE_ID,
+                    IndexListRequestDecoder.TEMPLATE_ID -> exchange.fail(Failure.unsupported(EtcdTransport.NO_INDEXES));
+            default ->
+                exchange.fail(Failure.unsupported(
+                        "stele: etcd does not support Stele's " + MessageTable.name(request.templateId())));
+        }
+    }
+
+    @Override
+    public void credentials(String token) {
+        caller = new Caller(token, false, null);
+        isTokenUsable = caller.hasPrintableToken();
+    }
+
+    @Override
+    public void cancel(long correlationId) {
+        Exchange exchange = exchanges.get(correlationId);
+        if (exchange != null) {
+            exchange.end();
+        }
+    }
+
+    void onEnded(long correlationId) {
+        exchanges.remove(correlationId);
+    }
+
+    void schedule(Runnable task, long delayNs) {
+        connection.loop.schedule(() -> guarded(task), delayNs);
+    }
+
+    /** Runs a task unless the link is closed. A task that throws may have lost a reply, so that closes the link. */
+    void guarded(Runnable task) {
+        try {
+            if (!isClosed) {
+                task.run();
+            }
+        } catch (RuntimeException | Error e) {
+            close(e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        close("the client closed the connection");
+    }
+
+    void close(String text) {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        onClosed.accept(this);
+        try {
+            connection.close();
+            for (Exchange exchange : List.copyOf(exchanges.values())) {
+                if (exchange.isHeld()) {
+                    exchange.fail(Failure.UNSENT);
+                }
+            }
+        } finally {
+            exchanges.clear();
+            receiver.onClosed(text);
+        }
+    }
+}

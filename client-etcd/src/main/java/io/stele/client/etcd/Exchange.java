@@ -1,0 +1,147 @@
+package io.stele.client.etcd;
+
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.ErrorReplyEncoder;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.agrona.sbe.MessageEncoderFlyweight;
+
+/** One request of the client until its last reply frame. It makes its gRPC calls one after another. */
+final class Exchange {
+    final EtcdLink link;
+    final Caller caller;
+    private final long correlationId;
+    private RequestOrder.Ticket ticket;
+
+    /** The call in progress, or null. */
+    private ClientCall<?, ?> call;
+
+    private boolean hasCalled;
+    private boolean isOver;
+
+    Exchange(EtcdLink link, long correlationId, Caller caller) {
+        this.link = link;
+        this.correlationId = correlationId;
+        this.caller = caller;
+    }
+
+    /** Runs the task when the earlier requests that conflict with this one have ended. */
+    void inOrder(Footprint footprint, Runnable task) {
+        ticket = link.order.add(footprint, task);
+        link.order.advance(ticket);
+    }
+
+    /** Whether it still waits for its turn, so that the server has seen nothing of it. */
+    boolean isHeld() {
+        return ticket != null && !hasCalled;
+    }
+
+    /** A call that needs a leader, and whose failure is the request's. */
+    <Q, R> void call(MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse) {
+        call(caller.withLeader(true), method, request, onResponse, this::fail);
+    }
+
+    /** The same for a call that the member can answer alone. */
+    <Q, R> void callMember(MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse) {
+        call(caller, method, request, onResponse, this::fail);
+    }
+
+    <Q, R> void call(
+            Caller as, MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse, Consumer<Failure> onFailure) {
+        AtomicReference<R> response = new AtomicReference<>();
+        Runnable onEnd = () -> {
+            if (response.get() == null) {
+                onFailure.accept(new Failure(ErrorCode.UNAVAILABLE, "the call ended without a response", false));
+            } else {
+                onResponse.accept(response.get());
+            }
+        };
+        stream(as, method, request, response::set, onEnd, onFailure);
+    }
+
+    /** Sends one message, and takes each response only after the one before has been processed. */
+    <Q, R> void stream(
+            Caller as,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Consumer<R> onResponse,
+            Runnable onEnd,
+            Consumer<Failure> onFailure) {
+        if (isOver) {
+            return;
+        }
+        if (!link.isUsable()) {
+            onFailure.accept(Failure.UNSENT); // a call that writes is always the last of its exchange
+            return;
+        }
+        ClientCall<Q, R> started = link.connection.newCall(method);
+        call = started;
+        hasCalled = true;
+        ClientCall.Listener<R> listener = new ClientCall.Listener<>() {
+            @Override
+            public void onMessage(R response) {
+                if (!isOver) {
+                    link.guarded(() -> onResponse.accept(response));
+                }
+                started.request(1); // gRPC frees the responses of a broken stream only when they are taken
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                call = null;
+                if (!isOver) {
+                    link.guarded(status.isOk() ? onEnd : () -> onFailure.accept(Failure.of(status)));
+                }
+            }
+        };
+        started.start(listener, as.metadata());
+        started.request(1);
+        started.sendMessage(request);
+        started.halfClose();
+    }
+
+    /** Begins a reply frame. */
+    <E extends MessageEncoderFlyweight> E reply(E encoder, ResponseHeader header) {
+        return link.replies.begin(encoder, correlationId, header);
+    }
+
+    /** Sends the frame that {@link #reply} began, as the last one. */
+    void finish() {
+        if (!isOver) {
+            end();
+            link.replies.send(false);
+        }
+    }
+
+    /** Sends a reply that has no fields of its own. */
+    void acknowledge(MessageEncoderFlyweight encoder, ResponseHeader header) {
+        reply(encoder, header);
+        finish();
+    }
+
+    void fail(Failure failure) {
+        reply(new ErrorReplyEncoder(), ReplyWriter.NO_HEADER)
+                .code(failure.code())
+                .flags()
+                .notApplied(failure.isNotApplied());
+        link.replies.text(failure.text());
+        finish();
+    }
+
+    /** Ends it without a reply. */
+    void end() {
+        isOver = true;
+        link.onEnded(correlationId);
+        if (ticket != null) {
+            link.order.remove(ticket);
+        }
+        if (call != null) {
+            call.cancel("the response is no longer awaited", null);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.stele.client.etcd;
+
+import io.grpc.Status;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * An error as the client's retry rules expect it.
+ *
+ * @param isNotApplied whether the request certainly had no effect, where the code alone does not say so
+ */
+record Failure(ErrorCode code, String text, boolean isNotApplied) {
+    static final Failure UNSENT =
+            new Failure(ErrorCode.UNAVAILABLE, "connection lost before the request was sent", true);
+
+    /** etcd returns these before it proposes a request. Their codes differ between its releases. */
+    private static final List<ApiError> REFUSALS = List.of(
+            ApiError.NO_LEADER,
+            ApiError.TOO_MANY_REQUESTS,
+            ApiError.NOT_FOR_LEARNER,
+            ApiError.UNHEALTHY,
+            ApiError.MEMBERS_NOT_STARTED);
+
+    /** Passing conditions to which etcd assigns no code. */
+    private static final Set<String> INTERRUPTIONS =
+            Set.of("context canceled", "context deadline exceeded", "not a primary lessor", "raft: stopped");
+
+    static Failure of(ApiError error) {
+        return new Failure(error.code(), error.text(), true);
+    }
+
+    static Failure unsupported(String text) {
+        return new Failure(ErrorCode.UNIMPLEMENTED, text, true);
+    }
+
+    static Failure of(Status status) {
+        String text = Objects.requireNonNullElse(
+                status.getDescription(), status.getCode().name());
+        if (status.getCause() != null) { // the status is not from the server
+            return new Failure(ErrorCode.UNAVAILABLE, "connection lost: " + text + ": " + status.getCause(), false);
+        }
+        for (ApiError refusal : REFUSALS) {
+            if (text.equals(refusal.text())) {
+                return of(refusal);
+            }
+        }
+        if (text.startsWith("grpc: received message larger than max")) {
+            return of(ApiError.REQUEST_TOO_LARGE);
+        }
+        if (text.equals("auth: revision in header is old")) { // early releases of 3.4 and 3.5
+            return of(ApiError.AUTH_OLD_REVISION);
+        }
+        if (text.equals("raft proposal dropped")) {
+            return new Failure(ErrorCode.UNAVAILABLE, text, true);
+        }
+        // No call has a deadline, and a cancelled one reports nothing, so these mean that the stream broke.
+        boolean isInterrupted = switch (status.getCode()) {
+            case OK, CANCELLED, DEADLINE_EXCEEDED, INTERNAL -> true;
+            default -> INTERRUPTIONS.contains(text);
+        };
+        return new Failure(
+                isInterrupted
+                        ? ErrorCode.UNAVAILABLE
+                        : ErrorCode.get((short) status.getCode().value()),
+                text,
+                false);
+    }
+
+    boolean is(ApiError error) {
+        return text.equals(error.text());
+    }
+
+    boolean isDenial() {
+        return is(ApiError.PERMISSION_DENIED) || ApiError.needsNewToken(text);
+    }
+}

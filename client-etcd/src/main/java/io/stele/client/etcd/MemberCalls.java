@@ -1,0 +1,184 @@
+package io.stele.client.etcd;
+
+import io.stele.gateway.etcdserverpb.ClusterGrpc;
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.Member;
+import io.stele.gateway.etcdserverpb.MemberAddRequest;
+import io.stele.gateway.etcdserverpb.MemberListRequest;
+import io.stele.gateway.etcdserverpb.MemberPromoteRequest;
+import io.stele.gateway.etcdserverpb.MemberRemoveRequest;
+import io.stele.gateway.etcdserverpb.MemberUpdateRequest;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.gateway.etcdserverpb.WatchCreateRequest;
+import io.stele.gateway.etcdserverpb.WatchGrpc;
+import io.stele.gateway.etcdserverpb.WatchRequest;
+import io.stele.gateway.health.HealthCheckRequest;
+import io.stele.gateway.health.HealthGrpc;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MemberItemEncoder;
+import io.stele.transport.codec.MemberListReplyEncoder;
+import io.stele.transport.codec.MemberListRequestDecoder;
+import io.stele.transport.codec.MemberOperation;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/** etcd's Cluster service, and the calls that show who the connected member is and whether it responds. */
+final class MemberCalls {
+    private MemberCalls() {}
+
+    /**
+     * Gets a response header without a token, which a server of another cluster must not see. Newer releases deny the
+     * status then. They deny a watch too, but in a response that has a header.
+     */
+    static void identify(
+            Exchange exchange, BiConsumer<ResponseHeader, EtcdVersion> onKnown, Consumer<Failure> onFailure) {
+        exchange.call(
+                Caller.ANONYMOUS,
+                MaintenanceGrpc.getStatusMethod(),
+                StatusRequest.getDefaultInstance(),
+                status -> onKnown.accept(status.getHeader(), new EtcdVersion(status.getVersion())),
+                failure -> {
+                    if (!failure.isDenial()) {
+                        onFailure.accept(failure);
+                        return;
+                    }
+                    WatchRequest any = WatchRequest.newBuilder()
+                            .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+                            .build();
+                    exchange.stream(
+                            Caller.ANONYMOUS,
+                            WatchGrpc.getWatchMethod(),
+                            any,
+                            response -> onKnown.accept(response.getHeader(), new EtcdVersion("")),
+                            () -> onFailure.accept(failure),
+                            onFailure);
+                });
+    }
+
+    /** Any answer of the server will do. etcd closes a connection that sends HTTP/2 pings as often as needed here. */
+    static void ping(Exchange exchange, Runnable onAnswer) {
+        exchange.call(
+                Caller.ANONYMOUS,
+                HealthGrpc.getCheckMethod(),
+                HealthCheckRequest.getDefaultInstance(),
+                response -> onAnswer.run(),
+                failure -> {
+                    if (failure.code() == ErrorCode.UNAVAILABLE) {
+                        exchange.fail(failure);
+                    } else {
+                        onAnswer.run();
+                    }
+                });
+    }
+
+    static void list(Exchange exchange, MessageSequence frame) {
+        boolean isLinearizable = frame.decode(new MemberListRequestDecoder()).linearizable() != 0;
+        exchange.call(
+                exchange.caller.withLeader(isLinearizable),
+                ClusterGrpc.getMemberListMethod(),
+                MemberListRequest.newBuilder().setLinearizable(isLinearizable).build(),
+                list -> findLeader(
+                        exchange, leaderId -> reply(exchange, list.getHeader(), list.getMembersList(), 0, leaderId)),
+                // A learner cannot name the leader's address, and UNAVAILABLE makes the client try another endpoint.
+                failure -> exchange.fail(
+                        failure.is(ApiError.NOT_FOR_LEARNER) && !isLinearizable
+                                ? new Failure(ErrorCode.UNAVAILABLE, failure.text(), true)
+                                : failure));
+    }
+
+    private static void findLeader(Exchange exchange, LongConsumer onLeader) {
+        exchange.call(
+                exchange.caller,
+                MaintenanceGrpc.getStatusMethod(),
+                StatusRequest.getDefaultInstance(),
+                status -> onLeader.accept(status.getLeader()),
+                failure -> {
+                    if (failure.isDenial()) {
+                        testLeader(exchange, onLeader);
+                    } else {
+                        exchange.fail(failure);
+                    }
+                });
+    }
+
+    /** Some releases show the status only to root. A member that has a leader then stands in for it. */
+    private static void testLeader(Exchange exchange, LongConsumer onLeader) {
+        exchange.call(
+                exchange.caller.withLeader(true),
+                ClusterGrpc.getMemberListMethod(),
+                MemberListRequest.getDefaultInstance(),
+                list -> onLeader.accept(list.getHeader().getMemberId()),
+                failure -> {
+                    if (failure.is(ApiError.NO_LEADER)) {
+                        onLeader.accept(0);
+                    } else {
+                        exchange.fail(failure);
+                    }
+                });
+    }
+
+    static void change(Exchange exchange, MessageSequence frame) {
+        MemberChangeRequestDecoder change = frame.decode(new MemberChangeRequestDecoder());
+        long id = change.memberId();
+        change.skipName();
+        List<String> urls = List.of(change.peerUrls().split(",", -1));
+        switch (change.operation()) {
+            case ADD, ADD_LEARNER ->
+                exchange.call(
+                        ClusterGrpc.getMemberAddMethod(),
+                        MemberAddRequest.newBuilder()
+                                .addAllPeerURLs(urls)
+                                .setIsLearner(change.operation() == MemberOperation.ADD_LEARNER)
+                                .build(),
+                        done -> reply(
+                                exchange,
+                                done.getHeader(),
+                                done.getMembersList(),
+                                done.getMember().getID(),
+                                0));
+            case PROMOTE ->
+                exchange.call(
+                        ClusterGrpc.getMemberPromoteMethod(),
+                        MemberPromoteRequest.newBuilder().setID(id).build(),
+                        done -> reply(exchange, done.getHeader(), done.getMembersList(), id, 0));
+            case REMOVE ->
+                exchange.call(
+                        ClusterGrpc.getMemberRemoveMethod(),
+                        MemberRemoveRequest.newBuilder().setID(id).build(),
+                        done -> reply(exchange, done.getHeader(), done.getMembersList(), id, 0));
+            case UPDATE ->
+                exchange.call(
+                        ClusterGrpc.getMemberUpdateMethod(),
+                        MemberUpdateRequest.newBuilder()
+                                .setID(id)
+                                .addAllPeerURLs(urls)
+                                .build(),
+                        done -> reply(exchange, done.getHeader(), done.getMembersList(), id, 0));
+            case ADD_AUTO_PROMOTED, REPLACE, PUBLISH, SBE_UNKNOWN, NULL_VAL ->
+                exchange.fail(Failure.unsupported(
+                        "stele: etcd can only add, promote, update or remove a member, one step at a time"));
+        }
+    }
+
+    private static void reply(
+            Exchange exchange, ResponseHeader header, List<Member> members, long changedId, long leaderId) {
+        ReplyWriter out = exchange.link.replies;
+        exchange.reply(new MemberListReplyEncoder(), header)
+                .memberCount(members.size())
+                .memberId(changedId)
+                .leaderId(leaderId);
+        for (Member member : members) {
+            out.part(new MemberItemEncoder()).memberId(member.getID()).learner((short) (member.getIsLearner() ? 1 : 0));
+            out.text(member.getName())
+                    .text(String.join(",", member.getPeerURLsList()))
+                    .text(String.join(",", member.getClientURLsList()));
+        }
+        exchange.finish();
+    }
+}

@@ -1,0 +1,301 @@
+package io.stele.client.etcd;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.WatchCancelRequest;
+import io.stele.gateway.etcdserverpb.WatchCreateRequest;
+import io.stele.gateway.etcdserverpb.WatchGrpc;
+import io.stele.gateway.etcdserverpb.WatchProgressRequest;
+import io.stele.gateway.etcdserverpb.WatchRequest;
+import io.stele.gateway.etcdserverpb.WatchResponse;
+import io.stele.gateway.mvccpb.Event;
+import io.stele.gateway.mvccpb.KeyValue;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.WatchCanceledReplyEncoder;
+import io.stele.transport.codec.WatchCreatedReplyEncoder;
+import io.stele.transport.codec.WatchEventEncoder;
+import io.stele.transport.codec.WatchEventsEncoder;
+import io.stele.transport.codec.WatchProgressReplyEncoder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** One gRPC stream of watches. It takes a response only after the listeners have had the one before. */
+final class WatchStream extends ClientCall.Listener<WatchResponse> {
+    static final long NO_WATCH = -1;
+
+    private static final long PUSHED = 0;
+
+    /** What Go puts before the text of a gRPC error. */
+    private static final Pattern STATUS_PREFIX = Pattern.compile("^rpc error: code = \\w+ desc = ");
+
+    private static final class Watcher {
+        private final long watchId;
+        private final Exchange creation;
+        private final WatchCreateRequest request;
+
+        /** Whether a progress response that was made without this watch may still arrive. */
+        private final boolean followsProgressRequest;
+
+        private long serverId = NO_WATCH;
+        private long createdRevision;
+
+        /** No event up to this revision is outstanding. */
+        private long deliveredRevision;
+
+        Watcher(long watchId, Exchange creation, WatchCreateRequest request, boolean followsProgressRequest) {
+            this.watchId = watchId;
+            this.creation = creation;
+            this.request = request;
+            this.followsProgressRequest = followsProgressRequest;
+        }
+
+        void advance(long revision) {
+            deliveredRevision = Math.max(deliveredRevision, revision);
+        }
+    }
+
+    private final EtcdLink link;
+    private final Watches watches;
+    private final Caller caller;
+    private final ReplyWriter out;
+
+    /** The watches that the client still wants, by its IDs. */
+    private final Map<Long, Watcher> wanted = new HashMap<>();
+
+    /** etcd answers creations in order, and a refusal names no watch. */
+    private final ArrayDeque<Watcher> creating = new ArrayDeque<>();
+
+    /** By etcd's IDs. */
+    private final Map<Long, Watcher> active = new HashMap<>();
+
+    private ClientCall<WatchRequest, WatchResponse> call;
+    private long unansweredProgressCount;
+    private boolean isOver;
+
+    WatchStream(EtcdLink link, Watches watches, Caller caller) {
+        this.link = link;
+        this.watches = watches;
+        this.caller = caller;
+        out = link.replies;
+    }
+
+    void create(Exchange exchange, long watchId, WatchCreateRequest request) {
+        Watcher watcher = new Watcher(watchId, exchange, request, unansweredProgressCount > 0);
+        wanted.put(watchId, watcher);
+        creating.add(watcher);
+        if (call == null) {
+            call = link.connection.newCall(WatchGrpc.getWatchMethod());
+            call.start(this, caller.metadata());
+            call.request(1);
+        }
+        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
+    }
+
+    void cancel(long watchId) {
+        Watcher watcher = wanted.remove(watchId);
+        if (watcher != null && watcher.serverId != NO_WATCH) {
+            release(watcher);
+        }
+    }
+
+    void requestProgress() {
+        unansweredProgressCount++;
+        call.sendMessage(WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
+    }
+
+    /** The revision up to which all created watches have had their events. */
+    long deliveredRevision() {
+        return active.values().stream()
+                .mapToLong(watcher -> watcher.deliveredRevision)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** etcd keeps even a compacted watch until it is cancelled, and answers no progress request meanwhile. */
+    private void release(Watcher watcher) {
+        wanted.remove(watcher.watchId, watcher);
+        if (active.remove(watcher.serverId) != null) {
+            call.sendMessage(WatchRequest.newBuilder()
+                    .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watcher.serverId))
+                    .build());
+        }
+        if (active.isEmpty() && creating.isEmpty()) {
+            end();
+            call.cancel("no watch is left", null);
+        }
+    }
+
+    private void end() {
+        isOver = true;
+        watches.onEnded(caller);
+    }
+
+    @Override
+    public void onMessage(WatchResponse response) {
+        if (!isOver) {
+            link.guarded(() -> {
+                onResponse(response);
+                call.request(1);
+            });
+        }
+    }
+
+    private void onResponse(WatchResponse response) {
+        watches.onHeader(response.getHeader());
+        Watcher watcher = active.get(response.getWatchId());
+        if (response.getCreated()) {
+            onCreated(creating.remove(), response);
+        } else if (response.getWatchId() == NO_WATCH && !response.getCanceled()) {
+            onProgress(response.getHeader().getRevision());
+        } else if (watcher == null) {
+            return; // sent before etcd saw the cancellation
+        } else if (response.getCanceled() || response.getCompactRevision() != 0) {
+            release(watcher);
+            long oldest = response.getCompactRevision();
+            pushCanceled(watcher, oldest < 0 ? 1 : oldest, reason(response));
+        } else if (response.getEventsCount() > 0) {
+            onEvents(watcher, response);
+        } else {
+            watcher.advance(response.getHeader().getRevision());
+            out.begin(new WatchProgressReplyEncoder(), PUSHED, response.getHeader())
+                    .watchId(watcher.watchId)
+                    .synced((short) 1);
+            out.send(true);
+        }
+    }
+
+    private void onCreated(Watcher watcher, WatchResponse response) {
+        if (response.getCanceled()) {
+            release(watcher);
+            refuse(watcher, new Failure(ErrorCode.INVALID_ARGUMENT, reason(response), true));
+            return;
+        }
+        long start = watcher.request.getStartRevision();
+        watcher.serverId = response.getWatchId();
+        watcher.createdRevision = response.getHeader().getRevision();
+        watcher.advance(start == 0 ? watcher.createdRevision : start - 1);
+        active.put(watcher.serverId, watcher);
+        if (!wanted.containsKey(watcher.watchId)) {
+            release(watcher);
+        }
+        watcher.creation
+                .reply(new WatchCreatedReplyEncoder(), response.getHeader())
+                .watchId(watcher.watchId);
+        watcher.creation.finish();
+    }
+
+    /** Older releases say "permission denied" for an expired token too. A read tells the two apart. */
+    private void refuse(Watcher watcher, Failure refusal) {
+        Exchange creation = watcher.creation;
+        if (!refusal.is(ApiError.PERMISSION_DENIED) || caller.token().isEmpty()) {
+            creation.fail(refusal);
+            return;
+        }
+        RangeRequest any = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(new byte[1]))
+                .setCountOnly(true)
+                .setSerializable(true)
+                .build();
+        creation.call(caller, KVGrpc.getRangeMethod(), any, response -> creation.fail(refusal), creation::fail);
+    }
+
+    /**
+     * A creation's response can overtake a progress response that was made before it. That one's revision cannot be
+     * above the creation's, and says nothing about the new watch.
+     */
+    private void onProgress(long revision) {
+        unansweredProgressCount--;
+        boolean coversAll = true;
+        for (Watcher watcher : active.values()) {
+            if (!watcher.followsProgressRequest || revision > watcher.createdRevision) {
+                watcher.advance(revision);
+            }
+            coversAll &= watcher.deliveredRevision >= revision;
+        }
+        if (coversAll) {
+            watches.onProgress(this);
+        }
+    }
+
+    private void onEvents(Watcher watcher, WatchResponse response) {
+        WatchEventsEncoder reply = out.begin(new WatchEventsEncoder(), PUSHED, response.getHeader());
+        out.bytes(ByteString.copyFrom(
+                ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, watcher.watchId)));
+        int count = 0;
+        long last = 0;
+        for (Event event : response.getEventsList()) {
+            last = event.getKv().getModRevision();
+            if (last > watcher.deliveredRevision) { // etcd may start a watch before the revision that it reports
+                write(event);
+                count++;
+            }
+        }
+        if (count > 0) {
+            watcher.advance(response.getFragment() ? last - 1 : last);
+            reply.revision(last).eventCount(count).fragment((short) (response.getFragment() ? 1 : 0));
+            out.send(true);
+        }
+    }
+
+    private void write(Event event) {
+        KeyValue pair = event.getKv();
+        out.part(new WatchEventEncoder())
+                .createRevision(pair.getCreateRevision())
+                .modRevision(pair.getModRevision())
+                .version(pair.getVersion())
+                .lease(pair.getLease())
+                .flags()
+                .deleted(event.getType() == Event.EventType.DELETE)
+                .previous(event.hasPrevKv());
+        out.bytes(pair.getKey()).bytes(pair.getValue());
+        if (event.hasPrevKv()) {
+            out.pair(event.getPrevKv());
+        }
+    }
+
+    private void pushCanceled(Watcher watcher, long compactRevision, String reason) {
+        out.begin(new WatchCanceledReplyEncoder(), PUSHED, ReplyWriter.NO_HEADER)
+                .watchId(watcher.watchId)
+                .compactRevision(compactRevision);
+        out.text(reason).send(true);
+    }
+
+    private static String reason(WatchResponse response) {
+        return STATUS_PREFIX.matcher(response.getCancelReason()).replaceFirst("");
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        if (!isOver) {
+            link.guarded(() -> onFailure(Failure.of(status)));
+        }
+    }
+
+    /** Unless the error is about the watches, closing the link makes the client resume them on another member. */
+    private void onFailure(Failure failure) {
+        end();
+        if (failure.is(ApiError.REQUEST_TOO_LARGE)) {
+            creating.stream()
+                    .max(Comparator.comparingInt(watcher -> watcher.request.getSerializedSize()))
+                    .ifPresent(longest -> longest.creation.fail(failure));
+        }
+        if (failure.isDenial() || failure.is(ApiError.NOT_FOR_LEARNER)) {
+            creating.forEach(watcher -> watcher.creation.fail(failure));
+            active.values().forEach(watcher -> pushCanceled(watcher, 0, failure.text()));
+        } else {
+            link.close(failure.text());
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.stele.client.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.stele.client.BlockingClient;
+import io.stele.client.Bytes;
+import io.stele.client.PutResult;
+import io.stele.client.RequestTracer;
+import io.stele.client.SteleClient;
+import io.stele.client.SteleException;
+import io.stele.client.UnknownOutcomeException;
+import io.stele.client.WatchEvent;
+import io.stele.client.WatchOptions;
+import io.stele.client.recipes.PrefixCache;
+import io.stele.gateway.etcdserverpb.AuthGrpc;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.LeaseGrpc;
+import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
+import io.stele.gateway.etcdserverpb.RangeResponse;
+import io.stele.gateway.etcdserverpb.WatchGrpc;
+import io.stele.gateway.etcdserverpb.WatchResponse;
+import io.stele.gateway.mvccpb.Event;
+import io.stele.gateway.mvccpb.KeyValue;
+import io.stele.transport.ApiError;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What etcd does only in some releases or in a race, and Stele's gateway never. */
+final class EtcdBehaviourTest {
+    private final ScriptedEtcd etcd = new ScriptedEtcd();
+
+    @AfterEach
+    void close() {
+        etcd.close();
+    }
+
+    private static WatchResponse.Builder response(long watchId, long revision) {
+        return WatchResponse.newBuilder().setWatchId(watchId).setHeader(ScriptedEtcd.header(revision));
+    }
+
+    private static Event.Builder put(String key, long revision) {
+        return Event.newBuilder()
+                .setKv(KeyValue.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .setModRevision(revision));
+    }
+
+    private static Status status(ApiError error) {
+        return Status.fromCodeValue(error.code().value()).withDescription(error.text());
+    }
+
+    @Test
+    void shouldRepeatAWriteOnlyAfterErrorsThatPrecedeTheProposal() throws Exception {
+        var puts = etcd.queue(KVGrpc.getPutMethod());
+        SteleClient client = etcd.start("3.5.21", context -> context);
+        for (Status open : List.of(
+                status(ApiError.TIMEOUT),
+                status(ApiError.TIMEOUT_LEADER_LOST),
+                status(ApiError.LEADER_CHANGED),
+                status(ApiError.STOPPED),
+                status(ApiError.NO_SPACE),
+                Status.CANCELLED,
+                Status.INTERNAL,
+                Status.OK)) {
+            CompletableFuture<PutResult> put = client.kv().put("k", "v");
+            puts.take().fail(status(ApiError.NO_LEADER));
+            puts.take().fail(status(ApiError.TOO_MANY_REQUESTS));
+            puts.take().fail(open);
+            assertThrows(UnknownOutcomeException.class, () -> BlockingClient.await(put));
+            assertNull(puts.poll(), open.toString());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.4.23,4", "3.4.31,9", "3.5.12,4", "3.5.13,9", "3.7.1,9"})
+    void shouldBelieveProgressOnlyFromReleasesThatSendTheEventsFirst(String version, long expected) throws Exception {
+        etcd.on(WatchGrpc.getWatchMethod(), received -> {
+            boolean isCreation = received.request().hasCreateRequest();
+            received.call()
+                    .sendMessage(response(isCreation ? 0 : -1, 9)
+                            .setCreated(isCreation)
+                            .build());
+        });
+        SteleClient client = etcd.start(version, context -> context);
+        Recorder.watch(client, "k", WatchOptions.DEFAULT.withStartRevision(5));
+        long reached;
+        do {
+            reached = client.watch().requestProgress().join().revision();
+        } while (reached < expected);
+        assertEquals(expected, reached);
+    }
+
+    @Test
+    void shouldNotApplyOvertakenProgressToANewWatch() throws Exception {
+        var requests = etcd.queue(WatchGrpc.getWatchMethod());
+        SteleClient client = etcd.start("3.7.1", context -> context);
+        Recorder first = new Recorder();
+        client.watch().watch("a", first);
+        var stream = requests.take().call();
+        stream.sendMessage(response(0, 9).setCreated(true).build());
+        var unused = client.watch().requestProgress();
+        assertTrue(requests.take().request().hasProgressRequest());
+        Recorder second = new Recorder();
+        client.watch(Bytes.of("b"), WatchOptions.DEFAULT.withStartRevision(5), second);
+        while (!requests.take().request().hasCreateRequest()) {
+            // a periodic progress request
+        }
+        stream.sendMessage(response(1, 9).setCreated(true).build());
+        stream.sendMessage(response(-1, 9).build());
+        stream.sendMessage(
+                response(1, 10).addEvents(put("b", 6)).addEvents(put("b", 10)).build());
+        assertEquals(6, second.events.take().pair().modRevision());
+
+        stream.sendMessage(
+                response(0, 11).addEvents(put("a", 9)).addEvents(put("a", 11)).build());
+        assertEquals(11, first.events.take().pair().modRevision(), "events begin after the creation's revision");
+    }
+
+    @Test
+    void shouldAdvanceACacheWithoutProgressAndStillReportLateEvents() throws Exception {
+        var requests = etcd.queue(WatchGrpc.getWatchMethod());
+        etcd.on(
+                KVGrpc.getRangeMethod(),
+                range -> range.answer(RangeResponse.newBuilder()
+                        .setHeader(ScriptedEtcd.header(range.request().getKeysOnly() ? 9 : 4))
+                        .build()));
+        BlockingQueue<WatchEvent> reported = new LinkedBlockingQueue<>();
+        PrefixCache cache = PrefixCache.open(etcd.start("3.4.23", context -> context), "", reported::add)
+                .join();
+        var stream = requests.take().call();
+        stream.sendMessage(response(0, 4).setCreated(true).build());
+        cache.awaitRevision(9).join();
+
+        stream.sendMessage(response(0, 9).addEvents(put("k", 5)).build());
+        assertEquals(5, reported.take().pair().modRevision());
+        assertEquals(new PrefixCache.Snapshot(9, new TreeMap<>()), cache.snapshot());
+        stream.sendMessage(response(0, 9)
+                .addEvents(put("k", 6).setType(Event.EventType.DELETE))
+                .build());
+        assertEquals(5, reported.take().previous().modRevision());
+    }
+
+    @Test
+    void shouldSeeAnExpiredTokenBehindADeniedWatch() throws Exception {
+        var requests = etcd.queue(WatchGrpc.getWatchMethod());
+        etcd.on(KVGrpc.getRangeMethod(), range -> range.fail(status(ApiError.INVALID_AUTH_TOKEN)));
+        AtomicInteger logins = new AtomicInteger();
+        SteleClient client = etcd.start("3.5.0", context -> context.token(() -> "t" + logins.incrementAndGet()));
+        client.watch().watch("k", new Recorder());
+        String reason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
+        requests.take()
+                .call()
+                .sendMessage(response(-1, 1)
+                        .setCreated(true)
+                        .setCanceled(true)
+                        .setCancelReason(reason)
+                        .build());
+        assertEquals("t2", entry(requests.take().metadata(), "token"));
+    }
+
+    @Test
+    void shouldPassTheTraceContextOn() throws Exception {
+        RequestTracer.Span span = new RequestTracer.Span() {
+            @Override
+            public String traceparent() {
+                return "00-0123456789abcdef0123456789abcdef-00000000000000aa-01";
+            }
+
+            @Override
+            public void end(SteleException failure) {}
+        };
+        var puts = etcd.queue(KVGrpc.getPutMethod());
+        var unused = etcd.start("3.7.1", context -> context.tracer(operation -> span))
+                .kv()
+                .put("k", "v");
+        assertEquals(span.traceparent(), entry(puts.take().metadata(), "traceparent"));
+    }
+
+    private static String entry(Metadata metadata, String name) {
+        return metadata.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+    }
+
+    @Test
+    void shouldLetAMemberCatchUpBeforeItReportsARevision() throws Exception {
+        AtomicLong applied = new AtomicLong(3);
+        etcd.on(KVGrpc.getRangeMethod(), range -> {
+            applied.set(range.request().getSerializable() ? 3 : 9);
+            range.fail(status(ApiError.PERMISSION_DENIED));
+        });
+        etcd.on(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                query -> query.answer(LeaseTimeToLiveResponse.newBuilder()
+                        .setHeader(ScriptedEtcd.header(applied.get()))
+                        .build()));
+        SteleClient client = etcd.start("3.6.0", context -> context);
+        assertEquals(9, client.blocking().timeToLive(0, false).header().revision());
+    }
+
+    @Test
+    void shouldNotCreateAUserWhosePasswordWouldBeEmpty() throws Exception {
+        var additions = etcd.queue(AuthGrpc.getUserAddMethod());
+        var added = etcd.start("3.4.45", context -> context).auth().addUser("app", "secret");
+        SteleException e = assertThrows(SteleException.class, () -> BlockingClient.await(added));
+        assertEquals("stele: etcd 3.4.45 does not accept a hashed password; set it with etcdctl", e.getMessage());
+        assertNull(additions.poll());
+    }
+}
