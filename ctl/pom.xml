@@ -40,6 +40,12 @@
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
+      <artifactId>stele-client-etcd</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
       <artifactId>stele-testkit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

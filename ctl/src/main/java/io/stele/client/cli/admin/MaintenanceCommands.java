@@ -91,7 +91,11 @@ public final class MaintenanceCommands {
         Path unfinished = file.resolveSibling(file.getFileName() + UNFINISHED);
         try {
             download.into(unfinished);
-            SnapshotReader.open(unfinished, true).close();
+            if (EtcdSnapshot.matches(unfinished)) {
+                EtcdSnapshot.verify(unfinished);
+            } else {
+                SnapshotReader.open(unfinished, true).close();
+            }
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException | UncheckedIOException e) {
             throw new CliException(CliException.IO, Octets.utf8("cannot write " + unfinished + ": " + reason(e)));

@@ -14,9 +14,11 @@ import io.stele.client.cli.Ctl;
 import io.stele.client.cli.format.OutputFormat;
 import io.stele.client.cli.text.CliException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -146,6 +148,23 @@ final class MaintenanceCommandsTest {
         Files.write(file, snapshot);
         assertTrue(CTL.run(1, "snapshot status " + file).startsWith("Error: "));
         assertEquals("Error: snapshot status expects one argument\n", CTL.run(128, "snapshot status"));
+    }
+
+    @Test
+    void shouldKeepAnEtcdSnapshotOnlyIfItsHashMatches(@TempDir Path directory) throws Exception {
+        byte[] database = ByteBuffer.allocate(100_000).putInt(16, 0xEDDA0CED).array();
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(database);
+        byte[] snapshot = ByteBuffer.allocate(database.length + hash.length)
+                .put(database)
+                .put(hash)
+                .array();
+        Path file = directory.resolve("saved");
+        MaintenanceCommands.publish(file, unfinished -> Files.write(unfinished, snapshot));
+        assertEquals(snapshot.length, Files.size(file));
+        snapshot[70_000]++;
+        assertThrows(
+                CliException.class,
+                () -> MaintenanceCommands.publish(file, unfinished -> Files.write(unfinished, snapshot)));
     }
 
     @Test
