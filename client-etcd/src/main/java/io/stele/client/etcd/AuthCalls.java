@@ -47,9 +47,12 @@ import io.stele.transport.codec.AuthReadRequestDecoder;
 import io.stele.transport.codec.AuthReplyEncoder;
 import io.stele.transport.codec.AuthenticateReplyEncoder;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
+import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.PermissionType;
 import java.util.Base64;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** etcd's Auth service. */
@@ -112,7 +115,7 @@ final class AuthCalls {
                         AuthGrpc.getAuthDisableMethod(),
                         AuthDisableRequest.getDefaultInstance(),
                         AuthDisableResponse::getHeader);
-            case USER_ADD -> addUser(name, hash, change.flags().noPassword());
+            case USER_ADD -> addUser(name, change.flags().noPassword());
             case USER_DELETE ->
                 new Change<>(
                         AuthGrpc.getUserDeleteMethod(),
@@ -135,20 +138,36 @@ final class AuthCalls {
             case ROLE_REVOKE -> revokePermission(name, key, end);
             case SBE_UNKNOWN, NULL_VAL -> throw new MalformedMessageException("unknown change of users or roles");
         };
-        call.send(exchange);
+        if (change.change() == AuthChange.USER_ADD && !change.flags().noPassword()) {
+            call.sendBefore(exchange, () -> setFirstPassword(exchange, changePassword(name, hash)));
+        } else {
+            call.send(exchange, exchange::fail);
+        }
+    }
+
+    /** The user exists by now, so a failure must not look like one after which the client may repeat the request. */
+    private static void setFirstPassword(Exchange exchange, Change<?, ?> call) {
+        String text = "stele: the user was added, but may still have a random password; set the password again: ";
+        call.send(exchange, failure -> exchange.fail(new Failure(ErrorCode.UNKNOWN, text + failure.text(), false)));
     }
 
     /** A call whose response has only a header. */
     private record Change<Q, R>(MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
-        void send(Exchange exchange) {
-            exchange.call(method, request, done -> exchange.acknowledge(new AuthReplyEncoder(), header.apply(done)));
+        void send(Exchange exchange, Consumer<Failure> onFailure) {
+            Consumer<R> reply = done -> exchange.acknowledge(new AuthReplyEncoder(), header.apply(done));
+            exchange.call(exchange.caller.withLeader(true), method, request, reply, onFailure);
+        }
+
+        void sendBefore(Exchange exchange, Runnable next) {
+            exchange.call(method, request, done -> next.run());
         }
     }
 
-    private static Change<?, ?> addUser(String name, String hash, boolean hasNoPassword) {
+    /** etcd ignores a hash here, and would accept the empty password. So the user starts with a random one. */
+    private static Change<?, ?> addUser(String name, boolean hasNoPassword) {
         var request = AuthUserAddRequest.newBuilder()
                 .setName(name)
-                .setHashedPassword(hash)
+                .setPassword(hasNoPassword ? "" : UUID.randomUUID().toString())
                 .setOptions(UserAddOptions.newBuilder().setNoPassword(hasNoPassword));
         return new Change<>(AuthGrpc.getUserAddMethod(), request.build(), AuthUserAddResponse::getHeader);
     }

@@ -76,7 +76,7 @@ final class Exchange {
             return;
         }
         if (!link.isUsable()) {
-            onFailure.accept(Failure.UNSENT); // a call that writes is always the last of its exchange
+            onFailure.accept(Failure.UNSENT);
             return;
         }
         ClientCall<Q, R> started = link.connection.newCall(method);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.BlockingClient;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientTls;
 import io.stele.client.Credentials;
@@ -112,6 +113,19 @@ final class SecurityTest {
             if (logins.get() > before) {
                 return result;
             }
+        }
+    }
+
+    @Test
+    void shouldGiveANewUserOnlyItsPassword() throws Exception {
+        try (EmbeddedStele server = EmbeddedStele.start(1, "--bcrypt-cost=4");
+                Proxy proxy = new Proxy(server.endpoints());
+                SteleClient client = proxy.connect()) {
+            client.auth().addUser("app", "secret").join();
+            enableAuth(client);
+            assertFalse(client.auth().authenticate("app", "secret").join().isEmpty());
+            var empty = client.auth().authenticate("app", "");
+            assertThrows(SteleException.class, () -> BlockingClient.await(empty));
         }
     }
 
