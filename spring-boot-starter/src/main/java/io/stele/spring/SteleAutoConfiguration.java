@@ -3,13 +3,16 @@ package io.stele.spring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.client.metrics.MicrometerMetrics;
+import io.stele.client.metrics.MicrometerObservations;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -19,6 +22,8 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Configures a {@link SteleClient}, and its integrations with the libraries that the application has. */
@@ -79,6 +84,39 @@ public final class SteleAutoConfiguration {
         @Override
         public void bindTo(MeterRegistry registry) {
             forwarder.add(registry);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ObservationRegistry.class)
+    static final class Tracing {
+        @Bean
+        Observations steleObservations(ObjectProvider<ObservationRegistry> registries) {
+            return new Observations(registries);
+        }
+    }
+
+    /**
+     * Looks the registry up once all beans exist, because its handlers may need the client. It comes first, so that the
+     * application's customizer can set another tracer.
+     */
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    static final class Observations implements SteleClientCustomizer, SmartInitializingSingleton {
+        private final ObjectProvider<ObservationRegistry> registries;
+        private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
+
+        Observations(ObjectProvider<ObservationRegistry> registries) {
+            this.registries = registries;
+        }
+
+        @Override
+        public void customize(ClientContext context) {
+            MicrometerObservations.bind(context, () -> registry);
+        }
+
+        @Override
+        public void afterSingletonsInstantiated() {
+            registries.ifUnique(found -> registry = found);
         }
     }
 

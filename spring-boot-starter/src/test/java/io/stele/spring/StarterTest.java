@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientTls;
 import io.stele.client.SteleClient;
@@ -42,6 +44,7 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -73,6 +76,11 @@ final class StarterTest {
     @EnableConfigurationProperties(Shop.class)
     static final class App {
         final BlockingQueue<Set<String>> changes = new LinkedBlockingQueue<>();
+
+        @Bean
+        ObservationRegistry observations(SteleClient client) { // a handler may need the client
+            return ObservationRegistry.create();
+        }
 
         @EventListener
         void onChange(SteleConfigChangedEvent event) {
@@ -130,6 +138,23 @@ final class StarterTest {
             while (!health.health().getStatus().equals(Status.UP)) {
                 Thread.sleep(10);
             }
+        }
+    }
+
+    @Test
+    void shouldObserveRequests(EmbeddedStele stele) {
+        try (var context = run(stele)) {
+            SimpleMeterRegistry meters = new SimpleMeterRegistry();
+            context.getBean(ObservationRegistry.class)
+                    .observationConfig()
+                    .observationHandler(new DefaultMeterObservationHandler(meters));
+            context.getBean(SteleClient.class).blocking().put("k", "v");
+            assertEquals(
+                    1,
+                    meters.get("stele.client.call")
+                            .tags("operation", "Put", "code", "OK")
+                            .timer()
+                            .count());
         }
     }
 
