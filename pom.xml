@@ -66,6 +66,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <micrometer.version>1.15.5</micrometer.version>
     <slf4j.version>2.0.19</slf4j.version>
     <logback.version>1.6.10</logback.version>

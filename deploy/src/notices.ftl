@@ -18,6 +18,8 @@
         "  Protocol Buffers, Copyright 2008 Google Inc. (BSD 3-Clause)",
         "  JSR-166, by its expert group, Doug Lea and Jason T. Greene; Base64, by Robert Harder (public domain)"
     ],
+    "io.opentelemetry": ["Copyright The OpenTelemetry Authors",
+        "Contains modified parts of Protocol Buffers, Copyright 2008 Google Inc. (BSD 3-Clause)"],
     "io.perfmark": ["Copyright 2019 Google LLC"],
     "net.java.dev.jna": [
         "Distributed here under Apache 2.0.",

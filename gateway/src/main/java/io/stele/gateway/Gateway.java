@@ -91,7 +91,8 @@ final class Gateway implements AutoCloseable {
     Gateway(FrontEndContext context, GatewayThreads threads) {
         this.context = context;
         this.threads = threads;
-        methods = new MethodTable(context.settings().measuresCalls());
+        methods = new MethodTable(
+                context.settings().measuresCalls(), context.link().isTracing());
         limits = methods.limits();
         MemoryBudget memory = context.link().memory();
         // The streams that wait behind the oldest hold up to one and a half of this budget.

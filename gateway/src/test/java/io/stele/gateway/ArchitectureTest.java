@@ -25,6 +25,17 @@ class ArchitectureTest {
     }
 
     @Test
+    void shouldKeepOpenTelemetryOptional() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.stele.gateway.tracing")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.opentelemetry..", "io.stele.gateway.tracing")
+                .check(CLASSES);
+    }
+
+    @Test
     void shouldHaveNoCycles() {
         slices().matching("io.stele.gateway.(**)").should().beFreeOfCycles().check(CLASSES);
     }

@@ -13,6 +13,7 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
+import io.stele.server.config.TracingConfig;
 import io.stele.server.directory.DataDirectory;
 import io.stele.server.directory.EtcdRestore;
 import io.stele.server.directory.WalDirectory;
@@ -29,10 +30,12 @@ import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.agent.TickSchedule;
 import io.stele.server.node.backup.BackupContext;
+import io.stele.server.node.diagnostics.RequestTraces;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.platform.PeerBuffers;
 import io.stele.server.platform.ThreadUsage;
 import io.stele.server.tls.ServerTls;
+import io.stele.server.tracing.SpanQueue;
 import io.stele.server.warmup.ScratchMember;
 import io.stele.server.warmup.WarmUp;
 import io.stele.server.watch.WatchLimits;
@@ -96,6 +99,7 @@ public final class Server implements AutoCloseable {
     private final PeerNetwork peers;
     private final ServerTls tls;
     private final WarmUp warmUp;
+    private final AutoCloseable spans;
     private boolean isClosed;
 
     private Server(Launch launch, Node node, NodeThreads threads) {
@@ -109,6 +113,7 @@ public final class Server implements AutoCloseable {
         link = launch.link;
         peers = launch.peers;
         tls = launch.tls;
+        spans = launch.spans;
     }
 
     /** Starts a node and returns when it serves. When it cannot, throws with one clear line and leaves nothing open. */
@@ -218,13 +223,13 @@ public final class Server implements AutoCloseable {
         threads.close();
         node.closeCleanly();
         node.close();
-        CloseHelper.closeAll(peers, tls);
+        CloseHelper.closeAll(peers, tls, spans);
         LOG.info("closed data directory {}", config.dataDirectory());
     }
 
     /** Closes everything without a leadership transfer or a checkpoint. */
     void abandon() {
-        CloseHelper.closeAll(warmUp, listeners, removal, threads, node, peers, tls);
+        CloseHelper.closeAll(warmUp, listeners, removal, threads, node, peers, tls, spans);
     }
 
     private static final class Launch {
@@ -234,6 +239,7 @@ public final class Server implements AutoCloseable {
         private final boolean isScratch;
         private WarmUp warmUp;
         private ServerTls tls;
+        private AutoCloseable spans;
         private PeerNetwork peers;
         private ClientListeners listeners;
         private NettyClientLink link;
@@ -265,7 +271,7 @@ public final class Server implements AutoCloseable {
             try {
                 return Node.open(nodeContext(files, dedicated));
             } catch (RuntimeException e) {
-                CloseHelper.quietCloseAll(listeners, peers, tls);
+                CloseHelper.quietCloseAll(listeners, peers, tls, spans);
                 throw e;
             }
         }
@@ -287,10 +293,26 @@ public final class Server implements AutoCloseable {
                             .progressIntervalNs(TimeUnit.MILLISECONDS.toNanos(config.watchProgressNotifyMs())))
                     .spaceListener(Launch::onSpaceChanged)
                     .backup(backupContext())
+                    .requestTraces(startTracing(files))
                     .clock(SystemNanoClock.INSTANCE)
                     .cpuClock(cpuClock())
                     .threadUsage(ThreadUsage::ofCallingThread)
                     .seed(new SecureRandom().nextLong());
+        }
+
+        private RequestTraces startTracing(FileStore files) {
+            TracingConfig tracing = config.optional().tracing();
+            if (tracing == null) {
+                return null;
+            }
+            try {
+                SpanQueue queue = SpanQueue.start(tracing, config.name());
+                spans = queue;
+                return new RequestTraces(queue, tracing.samplingRate(), new SecureRandom().nextLong());
+            } catch (RuntimeException e) {
+                CloseHelper.quietClose(files); // no node owns them yet
+                throw e;
+            }
         }
 
         private BackupContext backupContext() {

@@ -18,10 +18,16 @@ public final class MethodTable {
     private final LimitLog limits =
             new LimitLog(line -> LIMIT_LOG.log(System.Logger.Level.WARNING, line), System::nanoTime);
     private final boolean measures;
+    private final boolean isTracing;
 
-    /** {@code measures}: whether call durations are recorded. */
-    public MethodTable(boolean measures) {
+    /** {@code measures}: whether call durations are recorded. {@code isTracing}: whether trace contexts are read. */
+    public MethodTable(boolean measures, boolean isTracing) {
         this.measures = measures;
+        this.isTracing = isTracing;
+    }
+
+    public boolean isTracing() {
+        return isTracing;
     }
 
     public Collection<Method<?, ?>> all() {

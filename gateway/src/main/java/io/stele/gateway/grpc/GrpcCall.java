@@ -64,7 +64,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         this.stream = stream;
         this.route = route;
         this.headers = headers;
-        caller = GrpcHeaders.caller(connection.channel(), headers);
+        caller = GrpcHeaders.caller(connection.channel(), headers, connection.isTracing());
         responseBudget = connection.budgets().unread().open();
         isGzip = GrpcHeaders.GZIP.contentEquals(headers.get(GrpcHeaders.ENCODING));
         startedNs = route.counts().onStarted(headers.get(GrpcHeaders.CLIENT_VERSION));

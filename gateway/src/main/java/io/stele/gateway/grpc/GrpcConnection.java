@@ -101,6 +101,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     // ---- for the calls
 
+    boolean isTracing() {
+        return server.isTracing();
+    }
+
     Channel channel() {
         return context.channel();
     }

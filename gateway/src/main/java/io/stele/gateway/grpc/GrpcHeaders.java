@@ -11,6 +11,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import io.stele.gateway.call.Callers;
+import io.stele.transport.TraceParent;
 import io.stele.transport.client.Caller;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -85,13 +86,15 @@ final class GrpcHeaders {
         return TIMEOUT_UNITS[unit].toNanos(count);
     }
 
-    static Caller caller(Channel channel, Http2Headers headers) {
+    static Caller caller(Channel channel, Http2Headers headers, boolean isTracing) {
         CharSequence header = headers.get(TOKEN);
         if (header == null) {
             header = headers.get(HttpHeaderNames.AUTHORIZATION);
         }
         String token = header == null ? null : header.toString();
-        return headers.contains(PROXIED) ? Callers.withoutCertificate(channel, token) : Callers.of(channel, token);
+        Caller caller =
+                headers.contains(PROXIED) ? Callers.withoutCertificate(channel, token) : Callers.of(channel, token);
+        return isTracing ? caller.withTrace(TraceParent.parse(headers.get(TraceParent.HEADER))) : caller;
     }
 
     /** The end of a call that has sent its response headers. */

@@ -53,6 +53,7 @@ public final class GrpcServer implements AutoCloseable {
 
     private final FaceSettings settings;
     private final Routes routes;
+    private final boolean isTracing;
     private final Traffic traffic;
     private final MessageDecoder messages;
     private final ChannelGroup connections;
@@ -61,6 +62,7 @@ public final class GrpcServer implements AutoCloseable {
     public GrpcServer(MethodTable methods, FaceSettings settings, int messageLengthMax, EventExecutor notifier) {
         this.settings = settings;
         routes = new Routes(methods);
+        isTracing = methods.isTracing();
         traffic = methods.traffic();
         messages = new MessageDecoder(messageLengthMax, traffic, methods.limits());
         connections = new DefaultChannelGroup(notifier, true);
@@ -81,6 +83,10 @@ public final class GrpcServer implements AutoCloseable {
 
     FaceSettings settings() {
         return settings;
+    }
+
+    boolean isTracing() {
+        return isTracing;
     }
 
     Routes routes() {

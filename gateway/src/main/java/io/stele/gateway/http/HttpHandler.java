@@ -228,7 +228,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                 channel,
                 method,
                 request,
-                new JsonCall(channel, headers, methods.counts(method)),
+                new JsonCall(channel, headers, methods.counts(method), methods.isTracing()),
                 reservation,
                 () -> done(channel));
         current = sink;
@@ -287,7 +287,11 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         WebSocketSink<Q, R> sink = new WebSocketSink<>(
-                channel, method, new JsonCall(channel, headers, methods.counts(method)), reservation, reading);
+                channel,
+                method,
+                new JsonCall(channel, headers, methods.counts(method), methods.isTracing()),
+                reservation,
+                reading);
         current = sink;
         GatedFrames frames = new GatedFrames(held, reading, sink);
         channel.pipeline()

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.stele.gateway.call.CallCounts;
 import io.stele.gateway.call.Callers;
 import io.stele.transport.ApiError;
+import io.stele.transport.TraceParent;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ChannelCaller;
 
@@ -26,11 +27,13 @@ final class JsonCall {
     private final CallCounts counts;
     private final long startedNs;
 
-    JsonCall(Channel channel, HttpHeaders headers, CallCounts counts) {
+    JsonCall(Channel channel, HttpHeaders headers, CallCounts counts, boolean isTracing) {
         this.channel = channel;
         this.headers = headers;
         this.counts = counts;
-        caller = Callers.withoutCertificate(channel, credentials(headers));
+        TraceParent trace =
+                isTracing ? TraceParent.parse(headers.get(TraceParent.HEADER, metadata(TraceParent.HEADER))) : null;
+        caller = Callers.withoutCertificate(channel, credentials(headers)).withTrace(trace);
         startedNs = counts.onStarted(metadata("client-api-version"));
     }
 

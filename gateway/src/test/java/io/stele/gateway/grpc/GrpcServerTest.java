@@ -369,7 +369,7 @@ class GrpcServerTest {
     }
 
     private MethodTable methods() {
-        MethodTable table = new MethodTable(false);
+        MethodTable table = new MethodTable(false, false);
         table.addAll(List.of(
                 Method.of(descriptor(UNARY, MethodType.UNARY), (request, answer) -> {
                     if (request.equals(FAULTY)) {

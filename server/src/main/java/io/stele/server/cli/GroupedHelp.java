@@ -31,6 +31,7 @@ final class GroupedHelp {
             new Topic(
                     "Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode|warm-up-.*|feature-gates"),
             new Topic("Logs and metrics", "(enable-)?log-.*|warning-.*|metrics|listen-metrics-urls"),
+            new Topic("Tracing", "(enable-)?distributed-tracing.*"),
             new Topic("Continuous backup", "backup-.*"),
             new Topic("Upgrade and recovery", "feature-level-max|moved-members|force-new-cluster.*"),
             new Topic("Other", ".*"));

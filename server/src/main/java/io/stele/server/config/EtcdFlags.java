@@ -26,7 +26,6 @@ public final class EtcdFlags {
             "socket-reuse-address",
             "pre-vote",
             "enable-pprof",
-            "enable-distributed-tracing",
             "unsafe-no-fsync",
             "debug",
             "experimental-initial-corrupt-check",
@@ -68,10 +67,6 @@ public final class EtcdFlags {
             "log-package-levels",
             "log-output",
             "experimental-enable-v2v3",
-            "distributed-tracing-address",
-            "distributed-tracing-service-name",
-            "distributed-tracing-instance-id",
-            "distributed-tracing-sampling-rate",
             "corrupt-check-time",
             "compact-hash-check-time",
             "compaction-batch-limit",
@@ -142,7 +137,7 @@ public final class EtcdFlags {
 
     /** Whether an operator will miss what this ignored flag does. The others tune parts of etcd that Stele lacks. */
     public static boolean changesBehaviour(String flag) {
-        return flag.matches("--(unsafe-no-fsync|proxy|memory-mlock|socket-reuse-port|enable-distributed-tracing)");
+        return flag.matches("--(unsafe-no-fsync|proxy|memory-mlock|socket-reuse-port)");
     }
 
     static boolean isList(String name) {

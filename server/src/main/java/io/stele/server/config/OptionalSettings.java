@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
  * @param keyIndexBytes the memory budget of the key index; 0 disables it
  * @param walDirectory where the WAL is kept; null for the data directory
  * @param backup continuous backup
+ * @param tracing distributed tracing; null if it is off
  */
 public record OptionalSettings(
         TlsSettings clientTls,
@@ -28,7 +29,8 @@ public record OptionalSettings(
         long warningUnaryRequestDurationNs,
         long keyIndexBytes,
         Path walDirectory,
-        BackupConfig backup) {
+        BackupConfig backup,
+        TracingConfig tracing) {
     public static final int FEATURE_LEVEL_UNCAPPED = Integer.MAX_VALUE;
     public static final OptionalSettings DEFAULT = new OptionalSettings(
             TlsSettings.NONE,
@@ -46,6 +48,31 @@ public record OptionalSettings(
         if (keyIndexBytes != 0 && keyIndexBytes < IndexContext.BYTES_MIN) {
             throw new ConfigException("--key-index-bytes must be 0 or at least 1048576 (1 MiB), got " + keyIndexBytes);
         }
+    }
+
+    /** Without tracing. */
+    @SuppressWarnings("checkstyle:ParameterNumber")
+    public OptionalSettings(
+            TlsSettings clientTls,
+            TlsSettings peerTls,
+            AuthConfig auth,
+            int featureLevelMax,
+            long warningApplyDurationNs,
+            long warningUnaryRequestDurationNs,
+            long keyIndexBytes,
+            Path walDirectory,
+            BackupConfig backup) {
+        this(
+                clientTls,
+                peerTls,
+                auth,
+                featureLevelMax,
+                warningApplyDurationNs,
+                warningUnaryRequestDurationNs,
+                keyIndexBytes,
+                walDirectory,
+                backup,
+                null);
     }
 
     /** Without continuous backup. */
@@ -105,6 +132,7 @@ public record OptionalSettings(
         private long keyIndexBytes;
         private Path walDirectory;
         private BackupConfig backup;
+        private TracingConfig tracing;
 
         private Builder(OptionalSettings from) {
             clientTls = from.clientTls();
@@ -116,6 +144,7 @@ public record OptionalSettings(
             keyIndexBytes = from.keyIndexBytes();
             walDirectory = from.walDirectory();
             backup = from.backup();
+            tracing = from.tracing();
         }
 
         public Builder clientTls(TlsSettings value) {
@@ -163,6 +192,11 @@ public record OptionalSettings(
             return this;
         }
 
+        public Builder tracing(TracingConfig value) {
+            tracing = value;
+            return this;
+        }
+
         public OptionalSettings build() {
             return new OptionalSettings(
                     clientTls,
@@ -173,7 +207,8 @@ public record OptionalSettings(
                     warningUnaryRequestDurationNs,
                     keyIndexBytes,
                     walDirectory,
-                    backup);
+                    backup,
+                    tracing);
         }
     }
 }

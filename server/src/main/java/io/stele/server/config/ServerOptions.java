@@ -85,6 +85,9 @@ public final class ServerOptions {
     @Mixin
     private final BackupOptions backup = new BackupOptions();
 
+    @Mixin
+    private final TracingOptions tracing = new TracingOptions();
+
     @Option(
             names = "--max-request-bytes",
             defaultValue = "1572864",
@@ -318,6 +321,7 @@ public final class ServerOptions {
                 .peerTls(tls.peer())
                 .auth(auth.toConfig())
                 .backup(backup.toConfig(dataDirectory()))
+                .tracing(tracing.toConfig())
                 .keyIndexBytes(keyIndexBytes)
                 .walDirectory(isSet(walDirectory) ? walDirectory : null)
                 .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)

@@ -76,6 +76,7 @@ public final class ClientListeners implements AutoCloseable {
                 .socketsMax(DescriptorBudget.clientSockets(
                         ClientLinkContext.CONNECTIONS_MAX_DEFAULT,
                         !config.frontEnds().listenMetricsUrls().isEmpty()))
+                .tracing(config.optional().tracing() != null)
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
         addClients(config.listenClientUrls(), clientUse());
         addClients(config.frontEnds().listenHttpUrls(), PortUse.HTTP);

@@ -107,8 +107,8 @@ public final class Node implements AutoCloseable {
                 ? null
                 : new BackupAgent(backupContext.forAgent(identity), backupFeed, context.clock, config.bootId());
         BackupHooks backup = backupFeed == null ? BackupHooks.NONE : backupFeed;
-        Diagnostics diagnostics =
-                new Diagnostics(config, log, state, peers, backup::status, context.threadUsage, time.nanoTime());
+        Diagnostics diagnostics = new Diagnostics(
+                config, log, state, peers, backup::status, context.threadUsage, context.requestTraces, time.nanoTime());
         counters = diagnostics.counters();
         pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
         nodeAgent = new NodeAgent(

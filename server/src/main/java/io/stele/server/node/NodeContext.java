@@ -8,6 +8,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.SpaceListener;
 import io.stele.server.node.backup.BackupContext;
+import io.stele.server.node.diagnostics.RequestTraces;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.platform.ThreadUsage;
@@ -53,6 +54,7 @@ public final class NodeContext {
     long ballastBytes = -1;
     WatchLimits watchLimits = new WatchLimits();
     BackupContext backup;
+    RequestTraces requestTraces;
     SpaceListener spaceListener = (outOfSpace, freeBytes) -> {};
 
     public NodeContext config(ServerConfig value) {
@@ -209,6 +211,12 @@ public final class NodeContext {
     /** Continuous backup; null for none. */
     public NodeContext backup(BackupContext value) {
         backup = value;
+        return this;
+    }
+
+    /** Distributed tracing; null for none. */
+    public NodeContext requestTraces(RequestTraces value) {
+        requestTraces = value;
         return this;
     }
 

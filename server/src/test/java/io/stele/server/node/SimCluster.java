@@ -20,8 +20,10 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupContext;
+import io.stele.server.node.diagnostics.RequestTraces;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.client.sim.SimClientLink;
 import io.stele.transport.codec.ErrorReplyDecoder;
@@ -54,6 +56,7 @@ public final class SimCluster implements AutoCloseable {
         public final String name;
         public final SimDisk disk = new SimDisk();
         public Node node;
+        public RequestTraces traces;
         private SimClientLink clients;
         private SimClient client;
         private int incarnation;
@@ -113,6 +116,7 @@ public final class SimCluster implements AutoCloseable {
                             .with(builder -> builder.featureLevelMax(featureLevelMax)))
                     .featureLevel(featureLevel)
                     .trace(trace)
+                    .requestTraces(traces)
                     .backup(backups.apply(name))
                     .joining(() -> Optional.ofNullable(joining)
                             .orElseThrow(() -> new IllegalStateException("nobody is there to be asked")))
@@ -201,6 +205,10 @@ public final class SimCluster implements AutoCloseable {
         /** Drops the member's client without a disconnect. */
         public void cut() {
             client.cut();
+        }
+
+        public void callAs(Caller caller) {
+            client.caller(caller);
         }
 
         /** Connects another client. */

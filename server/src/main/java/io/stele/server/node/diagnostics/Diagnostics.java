@@ -41,6 +41,10 @@ public final class Diagnostics {
     private final StallLog stalls;
     private final PeerMonitor peerMonitor;
     private final QuorumMonitor quorum;
+
+    /** Null if tracing is off. */
+    private final RequestTraces traces;
+
     private long nextPeerCheckNs;
     private long lastTickNs;
 
@@ -51,8 +55,10 @@ public final class Diagnostics {
             Peers peers,
             LongFunction<BackupStatus> backup,
             Supplier<ThreadUsage> threadUsage,
+            RequestTraces traces,
             long nowNs) {
         this.backup = backup;
+        this.traces = traces;
         lastTickNs = nowNs;
         this.config = config;
         this.log = log;
@@ -89,6 +95,13 @@ public final class Diagnostics {
 
     public PeerMonitor peerMonitor() {
         return peerMonitor;
+    }
+
+    /** A request has arrived from a client or a follower. */
+    public void onArrival(Envelope request) {
+        if (traces != null) {
+            traces.onArrival(request);
+        }
     }
 
     public RequestObserver requestObserver(PeerConnections connections) {
@@ -144,6 +157,9 @@ public final class Diagnostics {
         }
         ErrorCode code = outcome.value() < GrpcCodes.COUNT && outcome.value() >= 0 ? outcome : ErrorCode.UNKNOWN;
         slowRequests.onCompleted(request, code, connections, nowNs);
+        if (request.span() != null) {
+            traces.onCompleted(request, code, nowNs);
+        }
         if (request.origin() != Origin.CLIENT || request.caller().isProbe()) {
             return;
         }
@@ -162,6 +178,14 @@ public final class Diagnostics {
     private void writeMetrics(MetricsWriter page) {
         stats.write(page);
         slowRequests.write(page);
+        page.counter(
+                "stele_tracing_exported_requests_total",
+                "Sampled requests that the collector has taken.",
+                traces == null ? 0 : traces.sink().exportedCount());
+        page.counter(
+                "stele_tracing_dropped_requests_total",
+                "Sampled requests that were not exported.",
+                traces == null ? 0 : traces.sink().droppedCount());
         phases.write(page);
         stalls.write(page);
         SnapshotReport.write(page, counters.snapshots());

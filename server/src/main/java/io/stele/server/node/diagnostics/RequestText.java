@@ -1,6 +1,7 @@
 package io.stele.server.node.diagnostics;
 
 import io.stele.machine.request.RequestType;
+import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Stage;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
@@ -36,6 +37,11 @@ final class RequestText {
 
     static String name(Stage stage) {
         return stage.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** 0 for a login, whose length would reveal that of the password. */
+    static int length(Envelope request) {
+        return request.type() == RequestType.AUTHENTICATE ? 0 : request.length();
     }
 
     static String millis(long ns) {

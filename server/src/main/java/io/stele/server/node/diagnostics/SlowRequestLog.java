@@ -107,7 +107,7 @@ final class SlowRequestLog {
                 nowNs,
                 RequestText.operation(request.type()),
                 RequestText.range(request.buffer(), request.offset(), request.availableLength()),
-                request.type() == RequestType.AUTHENTICATE ? 0 : request.length(), // would reveal a password's length
+                RequestText.length(request),
                 client,
                 GrpcCodes.label(outcome.value()),
                 request.totalNs(),

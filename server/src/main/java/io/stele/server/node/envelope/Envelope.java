@@ -6,6 +6,7 @@ import io.stele.server.node.usage.Account;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.TimingsFlag;
+import io.stele.transport.TraceParent;
 import io.stele.transport.client.Caller;
 import io.stele.transport.codec.ErrorCode;
 import java.util.Arrays;
@@ -59,6 +60,8 @@ public final class Envelope {
     private Account addressAccount;
     private long reservedCost;
     private boolean isScheduled;
+    private TraceParent parentSpan;
+    private TraceParent span;
 
     /** Begins a request that arrived at {@code nowNs}. */
     public Envelope open(Origin from, long connection, DirectBuffer request, int at, int requestLength, long nowNs) {
@@ -90,7 +93,8 @@ public final class Envelope {
 
     /** Sets the client's credentials, and the time at which the transport read the request (0 if unknown). */
     public Envelope from(Caller client, long readNs) {
-        caller = client;
+        parentSpan = client.trace();
+        caller = client.withTrace(null); // queues keep a caller's requests in order, whatever their traces
         if (readNs != 0) {
             receivedNs = readNs;
             stageBeganNs = readNs;
@@ -106,6 +110,25 @@ public final class Envelope {
         if (!principal.isUser() && caller.token().length() > UNUSED_TOKEN_LENGTH_MAX) {
             caller = caller.withToken("invalid");
         }
+    }
+
+    /** Sets the span of the follower that has forwarded the request. */
+    public void parentSpan(TraceParent value) {
+        parentSpan = value;
+    }
+
+    /** The caller's span, or null. */
+    public TraceParent parentSpan() {
+        return parentSpan;
+    }
+
+    public void span(TraceParent value) {
+        span = value;
+    }
+
+    /** The request's own span; null unless it is sampled. */
+    public TraceParent span() {
+        return span;
     }
 
     /** Sets the result of authentication. */
@@ -293,6 +316,8 @@ public final class Envelope {
     void close() {
         caller = Caller.ANONYMOUS;
         buffer = null;
+        parentSpan = null;
+        span = null;
     }
 
     private void copyTo(UnsafeBuffer target, int count) {

@@ -21,6 +21,7 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
+import io.stele.transport.TraceParent;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingReplyDecoder;
 import io.stele.transport.peer.StreamKind;
@@ -56,6 +57,8 @@ final class ForwardedRequests {
     private static final int LENGTH_LENGTH = Integer.BYTES;
     private static final int REQUEST_BLOCK_LENGTH_MIN = ForwardedRequestDecoder.bootIdEncodingOffset() + Long.BYTES;
 
+    private static final int UNTRACED_BLOCK_LENGTH = ForwardedRequestDecoder.traceIdHighEncodingOffset();
+    private static final int TRACED_BLOCK_LENGTH = ForwardedRequestDecoder.spanIdEncodingOffset() + Long.BYTES;
     private static final int REQUEST_OVERHEAD_MAX = MessageHeaderEncoder.ENCODED_LENGTH
             + ForwardedRequestEncoder.BLOCK_LENGTH
             + LENGTH_LENGTH
@@ -164,6 +167,7 @@ final class ForwardedRequests {
                 .term(raft.term())
                 .bootId(config.bootId())
                 .expandsOutlines((short) 1);
+        encodeSpan(envelope.span());
         requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
         // The leader's own level counts too: this member may not have applied the cluster's yet.
         boolean hasPrincipal = Math.max(featureLevel, peers.featureLevel(leaderId)) >= FeatureLevel.AUTH
@@ -190,6 +194,18 @@ final class ForwardedRequests {
         waiting.put(requestId, added);
         inOrder.add(added);
         return null;
+    }
+
+    private void encodeSpan(TraceParent span) {
+        if (span == null) {
+            headerEncoder.blockLength(UNTRACED_BLOCK_LENGTH);
+            requestEncoder.limit(MessageHeaderEncoder.ENCODED_LENGTH + UNTRACED_BLOCK_LENGTH);
+        } else {
+            requestEncoder
+                    .traceIdHigh(span.traceIdHigh())
+                    .traceIdLow(span.traceIdLow())
+                    .spanId(span.spanId());
+        }
     }
 
     /** Sends a request that another member forwarded, and that had no effect, back to that member. */
@@ -278,6 +294,9 @@ final class ForwardedRequests {
         }
         Envelope envelope = responder.open(Origin.FORWARDED, connectionId, source, frameAt, requestLength, nowNs);
         envelope.authenticated(principal);
+        if (header.blockLength() >= TRACED_BLOCK_LENGTH) {
+            envelope.parentSpan(TraceParent.of(request.traceIdHigh(), request.traceIdLow(), request.spanId(), true));
+        }
         if (isForThisLeader) {
             submit.accept(envelope);
         } else {

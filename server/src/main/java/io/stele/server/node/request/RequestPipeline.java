@@ -48,6 +48,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final StateView state;
     private final CycleTime time;
     private final Proposer raft;
+    private final Diagnostics diagnostics;
     private final NodeCounters counters;
 
     private final Responder responder;
@@ -93,6 +94,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         this.state = state;
         this.time = time;
         raft = log.proposer();
+        this.diagnostics = diagnostics;
         counters = diagnostics.counters();
         PeerConnections connections = new PeerConnections(clients, peers);
         responder = new Responder(
@@ -114,7 +116,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         proposals = new Proposals(state, pending, held, responder, config, log);
         LongReplies longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
         delayed = new DelayedReplies(state, responder, longReplies);
-        forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, delayed, held);
+        forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
         completions = new Completions(raft, pending, members, delayed, responder, counters);
@@ -139,6 +141,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     // The path of a request
+
+    /** Takes over a new request of a client or a follower. */
+    private void onArrival(Envelope request) {
+        diagnostics.onArrival(request);
+        submit(request);
+    }
 
     /** Takes over an envelope. A request that had to wait for a leader is submitted, and checked, again. */
     private void submit(Envelope request) {
@@ -436,7 +444,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             Origin origin = caller.isPeerPort() ? Origin.PEER_PORT : Origin.CLIENT;
             Envelope request = responder.open(origin, connectionId, buffer, offset, length, time.nanoTime());
             access.onArrival(request.from(caller, clients.receivedNs()));
-            submit(request);
+            onArrival(request);
         }
 
         @Override

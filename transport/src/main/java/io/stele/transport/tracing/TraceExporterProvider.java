@@ -1,0 +1,10 @@
+package io.stele.transport.tracing;
+
+import io.stele.transport.HostAndPort;
+import java.util.Map;
+
+/** Found with {@link java.util.ServiceLoader}, and only if tracing is on. The gateway implements it. */
+public interface TraceExporterProvider {
+    /** Does not connect yet. {@code resource}: the attributes of this process, such as {@code service.name}. */
+    TraceExporter open(HostAndPort collector, Map<String, String> resource);
+}
