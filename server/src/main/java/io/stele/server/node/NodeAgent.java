@@ -281,6 +281,7 @@ public final class NodeAgent implements Agent {
         areTimersDue = false;
         diagnostics.onTick(disk.stall(), disk.slowness(), nowNs);
         warmUp.onTick(nowNs);
+        warmUp.onApplied(state.machine().revision(), status.ready() && status.appliedIndex() >= traffic.leaderCommit());
         return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork() + upgrade.onTick(nowNs);
     }
 

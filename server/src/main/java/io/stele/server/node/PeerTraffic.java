@@ -79,6 +79,7 @@ final class PeerTraffic implements PeerHandler {
     private long nextUnknownPeerLogNs;
     private long hadSegmentNs;
     private long malformedCount;
+    private long leaderCommit = Long.MAX_VALUE;
     private boolean isDuplicate;
     private boolean hasBeenActive;
 
@@ -204,6 +205,8 @@ final class PeerTraffic implements PeerHandler {
             log.step(message);
             if (message.type() == MessageType.HEARTBEAT && message.from() == raft.leaderId()) {
                 diagnostics.onHeartbeat(message.flag());
+            } else if (message.type() == MessageType.APPEND && message.from() == raft.leaderId()) {
+                leaderCommit = message.commit();
             }
         } else if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE) {
             notifyRemovedMember(message, nowNs);
@@ -272,6 +275,14 @@ final class PeerTraffic implements PeerHandler {
             nextUnknownPeerLogNs = time.nanoTime() + UNKNOWN_PEER_LOG_INTERVAL_NS;
             LOG.warn("ignoring messages from unknown or removed member {}", Long.toHexString(memberId));
         }
+    }
+
+    /**
+     * The leader's commit index, or {@code Long.MAX_VALUE} before its first append. A heartbeat does not tell it: that
+     * commits only the entries which this member is known to have.
+     */
+    long leaderCommit() {
+        return raft.isLeader() ? raft.commitIndex() : leaderCommit;
     }
 
     /** Whether a peer has reported another process with this member's ID. */

@@ -4,7 +4,7 @@ import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.Node;
-import io.stele.server.node.NodeStatus;
+import io.stele.server.node.leadership.WarmUpPolicy.ClusterUse;
 import io.stele.server.platform.MemoryReturn;
 import io.stele.server.platform.PeerBuffers;
 import io.stele.server.platform.ThreadScheduling;
@@ -38,9 +38,6 @@ public final class WarmUp implements AutoCloseable {
 
     /** The last twentieth of the time is for stopping the scratch members. */
     private static final int CLEAN_UP_SHARE = 20;
-
-    /** The revision of a cluster that has never had a write. */
-    private static final long FIRST_REVISION = 1;
 
     private final ServerConfig config;
     private final Node node;
@@ -120,10 +117,9 @@ public final class WarmUp implements AutoCloseable {
             node.warmUp().warmingUp(false);
             openPorts.run();
         } else if (thread == null) {
-            NodeStatus status = node.status();
-            boolean isInUse = !isBootstrapping && status.revision() > FIRST_REVISION;
-            if (isBootstrapping || isInUse || status.ready()) { // otherwise the member is still catching up
-                start(isInUse);
+            ClusterUse use = isBootstrapping ? ClusterUse.UNUSED : node.warmUp().clusterUse();
+            if (use != ClusterUse.UNKNOWN) {
+                start(use == ClusterUse.IN_USE);
             }
         }
         return isOver;

@@ -16,6 +16,17 @@ public final class WarmUpPolicy {
     /** Running peers have connected within this time. */
     static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The revision of a cluster that has never had a write. */
+    private static final long FIRST_REVISION = 1;
+
+    /** Whether the cluster has ever had a write. */
+    public enum ClusterUse {
+        /** This member has seen none, but has not caught up with the leader. */
+        UNKNOWN,
+        UNUSED,
+        IN_USE
+    }
+
     private final RaftStatus raft;
     private final Peers peers;
     private final LeaderHealth health;
@@ -23,6 +34,7 @@ public final class WarmUpPolicy {
 
     private volatile boolean isWarmingUp;
     private volatile String need;
+    private volatile ClusterUse clusterUse = ClusterUse.UNKNOWN;
     private long dispensableNs;
 
     public WarmUpPolicy(RaftStatus raft, Peers peers, LeaderHealth health, SnapshotTransfers snapshots, long nowNs) {
@@ -42,6 +54,19 @@ public final class WarmUpPolicy {
     /** Why the warm-up should end now, or null; any thread. */
     public String need() {
         return need;
+    }
+
+    /** Any thread. */
+    public ClusterUse clusterUse() {
+        return clusterUse;
+    }
+
+    public void onApplied(long revision, boolean hasCaughtUp) {
+        if (revision > FIRST_REVISION) {
+            clusterUse = ClusterUse.IN_USE;
+        } else if (hasCaughtUp) {
+            clusterUse = ClusterUse.UNUSED;
+        }
     }
 
     public void onTick(long nowNs) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.leadership.WarmUpPolicy.ClusterUse;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,31 @@ final class WarmUpPolicyTest {
 
             assertSame(warm, cluster.leader());
         }
+    }
+
+    /** The restarts fall at different times between two heartbeats, which arrive before or after the missed write. */
+    @Test
+    void shouldTellANewClusterFromOneWhoseWritesItHasMissed() {
+        for (int rounds = 0; rounds < 12; rounds++) {
+            try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+                SimCluster.Member leader = cluster.leader();
+                SimCluster.Member restarted = cluster.follower();
+                cluster.rounds(200 + rounds);
+                restarted.restart();
+                assertEquals(ClusterUse.UNUSED, firstKnownUse(cluster, restarted));
+
+                restarted.stop();
+                assertEquals("ok", leader.putNow("a", "1"));
+                cluster.rounds(rounds);
+                restarted.start();
+                assertEquals(ClusterUse.IN_USE, firstKnownUse(cluster, restarted), "after rounds: " + rounds);
+            }
+        }
+    }
+
+    private static ClusterUse firstKnownUse(SimCluster cluster, SimCluster.Member member) {
+        cluster.until("caught up", () -> member.node.warmUp().clusterUse() != ClusterUse.UNKNOWN);
+        return member.node.warmUp().clusterUse();
     }
 
     @Test
