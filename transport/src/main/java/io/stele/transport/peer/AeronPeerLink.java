@@ -39,7 +39,7 @@ public final class AeronPeerLink implements PeerLink {
     /** How often the driver runs without arrivals: for its timers, and for a socket that was full. */
     private static final long LOOK_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
-    /** For a socket whose watch could not be registered. */
+    /** For a socket whose watch could not be registered, and for a node that is too busy to run the watcher. */
     private static final long READ_ALL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long LAUNCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -265,9 +265,12 @@ public final class AeronPeerLink implements PeerLink {
         }
         int workCount = 0;
         // Arrivals are not reported during the long work in which only URGENT frames are polled.
-        boolean readsAll = !datagrams.reads().isWatched() || last == StreamKind.URGENT || nowNs - nextReadAllNs >= 0;
-        if (readsAll || hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0) {
-            workCount = drive(readsAll);
+        if (!datagrams.reads().isWatched() || last == StreamKind.URGENT) {
+            workCount = drive(SocketReads.Scope.ALL);
+        } else if (nowNs - nextReadAllNs >= 0) {
+            workCount = drive(datagrams.reads().takePeriodicScope());
+        } else if (hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0) {
+            workCount = drive(SocketReads.Scope.NOTIFIED);
         }
         handler = newHandler;
         workCount += listeners.poll(last, limit);
@@ -289,13 +292,13 @@ public final class AeronPeerLink implements PeerLink {
         return workCount;
     }
 
-    private int drive(boolean readsAll) {
+    private int drive(SocketReads.Scope scope) {
         hasUnflushed = false;
         nextLookNs = nowNs + LOOK_INTERVAL_NS;
-        if (readsAll) {
+        if (scope != SocketReads.Scope.NOTIFIED) {
             nextReadAllNs = nowNs + READ_ALL_INTERVAL_NS;
         }
-        int workCount = driver.drive(readsAll ? SocketReads.Scope.ALL : SocketReads.Scope.NOTIFIED);
+        int workCount = driver.drive(scope);
         hasMoreWork = workCount >= PeerDriver.ROUNDS_MAX;
         return workCount;
     }
@@ -496,7 +499,7 @@ public final class AeronPeerLink implements PeerLink {
                 hasUnflushed = false;
                 hasMoreWork |= driver.drive(SocketReads.Scope.NONE) >= PeerDriver.ROUNDS_MAX;
             } else {
-                drive(true);
+                drive(SocketReads.Scope.ALL);
             }
         }
     }

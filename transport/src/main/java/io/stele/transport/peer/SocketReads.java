@@ -12,6 +12,8 @@ final class SocketReads {
         NONE,
         /** Those at which the {@link SocketWatcher} has seen a packet arrive. */
         NOTIFIED,
+        /** Also those at which it has never seen one, because it may be unable to watch them. */
+        UNWATCHED,
         ALL
     }
 
@@ -19,14 +21,19 @@ final class SocketReads {
     private long run;
     private boolean isWatched;
     private boolean hasArrivals;
+    private boolean hasWatcherRun;
 
     /** The state of one socket. */
     final class Socket {
         private long emptyInRun = -1;
         private boolean isEmpty;
+        private boolean wasNotified;
 
         boolean mayRead() {
-            return scope == null || (scope != Scope.NONE && !isEmpty) || (scope == Scope.ALL && emptyInRun != run);
+            if (scope == null || (scope != Scope.NONE && !isEmpty)) {
+                return true;
+            }
+            return emptyInRun != run && (scope == Scope.ALL || (scope == Scope.UNWATCHED && !wasNotified));
         }
 
         void onRead(boolean wasEmpty) {
@@ -36,7 +43,9 @@ final class SocketReads {
 
         void onArrival() {
             isEmpty = false;
+            wasNotified = true;
             isWatched = true;
+            hasWatcherRun = true;
             hasArrivals = true;
         }
     }
@@ -53,6 +62,16 @@ final class SocketReads {
     /** Whether a packet has arrived since the last run that read. */
     boolean hasArrivals() {
         return hasArrivals;
+    }
+
+    /**
+     * The scope of a periodic run, which finds the packets that were not reported. A watcher that has reported a packet
+     * since the last such run is running, and so reports those at its other sockets too.
+     */
+    Scope takePeriodicScope() {
+        Scope periodic = hasWatcherRun ? Scope.UNWATCHED : Scope.ALL;
+        hasWatcherRun = false;
+        return periodic;
     }
 
     /** @param newScope null if the driver has a thread of its own */

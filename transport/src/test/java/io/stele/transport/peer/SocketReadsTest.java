@@ -1,8 +1,10 @@
 package io.stele.transport.peer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class SocketReadsTest {
@@ -36,6 +38,26 @@ class SocketReadsTest {
         assertTrue(first.mayRead());
         first.onRead(true);
         assertFalse(first.mayRead());
+    }
+
+    /** A packet at the second socket is never reported, and one at the first only while the watcher runs. */
+    @Test
+    void shouldFindUnreportedPacketsWithoutReadingSocketsKnownToBeEmpty() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int period = 0; period < 100; period++) {
+            boolean isWatcherRunning = random.nextBoolean();
+            if (isWatcherRunning) {
+                first.onArrival();
+                reads.beginRun(SocketReads.Scope.NOTIFIED);
+                first.onRead(true);
+            }
+            reads.beginRun(reads.takePeriodicScope());
+            assertEquals(!isWatcherRunning, first.mayRead(), "period " + period);
+            assertTrue(second.mayRead(), "period " + period);
+            first.onRead(true);
+            second.onRead(true);
+            assertFalse(second.mayRead());
+        }
     }
 
     @Test
