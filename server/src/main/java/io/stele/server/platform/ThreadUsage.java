@@ -1,8 +1,9 @@
 package io.stele.server.platform;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,11 @@ public record ThreadUsage(long cpuNs, long runQueueNs, long majorFaults, long di
     /** Among the fields of {@code stat} after the thread's name, which may hold spaces. */
     private static final int MAJOR_FAULTS_FIELD = 10;
 
+    /** The fields that are used lie within this length, which the kernel returns in one read. */
+    private static final int TEXT_LENGTH_MAX = 512;
+
+    private static final int DIGITS_MAX = 18;
+
     public static ThreadUsage ofCallingThread() {
         return read(Path.of("/proc/thread-self"));
     }
@@ -36,8 +42,9 @@ public record ThreadUsage(long cpuNs, long runQueueNs, long majorFaults, long di
     }
 
     private static String text(Path file) {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        try (InputStream in = new FileInputStream(file.toString())) { // a channel takes twice the system calls
+            byte[] bytes = new byte[TEXT_LENGTH_MAX];
+            return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             LOG.trace("cannot read {}", file, e);
             return "";
@@ -50,7 +57,17 @@ public record ThreadUsage(long cpuNs, long runQueueNs, long majorFaults, long di
     }
 
     private static long field(String text, int from, int index) {
-        String[] fields = text.substring(from).replace('\n', ' ').split(" ", index + 2);
-        return index < fields.length && fields[index].matches("\\d{1,18}") ? Long.parseLong(fields[index]) : 0;
+        int start = from;
+        for (int i = 0; i < index; i++) {
+            start = text.indexOf(' ', start) + 1;
+            if (start == 0) {
+                return 0;
+            }
+        }
+        int end = start;
+        while (end < text.length() && Character.isDigit(text.charAt(end))) {
+            end++;
+        }
+        return end == start || end - start > DIGITS_MAX ? 0 : Long.parseLong(text, start, end, 10);
     }
 }
