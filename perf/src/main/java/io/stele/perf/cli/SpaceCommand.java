@@ -83,7 +83,7 @@ final class SpaceCommand extends ConsoleCommand {
             names = "--ratio",
             paramLabel = "N",
             description =
-                    "Target directory size per live byte, less two WAL segments and ballast. Default: ${DEFAULT-VALUE}")
+                    "Target directory size per live byte, less fixed WAL files and ballast. Default: ${DEFAULT-VALUE}")
     private double ratio = 1.3;
 
     @Option(names = "--within", paramLabel = "TIME", description = "Time allowed to reach --ratio. Default: 60s")

@@ -45,7 +45,7 @@ public final class SpaceRun {
      * The outcome of a space run.
      *
      * @param seconds from the compaction until the ratio was reached or the time was over.
-     * @param ratio at the end, without two WAL segments and the ballast.
+     * @param ratio at the end, without the WAL's fixed part and the ballast.
      * @param putNs the slowest put meanwhile.
      * @param ownPutNs the slowest put of the seconds in which no plain fsync of the same disk took half as long.
      * @param fsyncNs the slowest plain fsync meanwhile.
@@ -149,7 +149,7 @@ public final class SpaceRun {
             double ratio = (double) directory.withoutFixed() / live;
             lines.accept(String.format(
                     Locale.ROOT,
-                    "%5.1f s  live %s; directory %s = %.2f ×; without two log segments and reserve %s = %.2f ×; "
+                    "%5.1f s  live %s; directory %s = %.2f ×; without fixed WAL files and reserve %s = %.2f ×; "
                             + "slowest put %s, plain fsync %s",
                     seconds,
                     Figures.bytes(live),

@@ -223,8 +223,7 @@ class BenchCommandTest {
         targets = (name, endpoints, access, connections, ioThreads) -> store;
         String text = space(1, "--overwrites=2", "--within=0");
         assertTrue(
-                text.contains("directory 10.5 kB = 10.50 ×; without two log segments and reserve 1.50 kB = 1.50"),
-                text);
+                text.contains("directory 10.5 kB = 10.50 ×; without fixed WAL files and reserve 1.50 kB = 1.50"), text);
         assertTrue(
                 text.matches("(?s).*1\\.50 × live bytes still after [0-9.]+ s \\(wanted: 1\\.3 within 0 s\\).*"), text);
         assertEquals(10, store.keyCount());
