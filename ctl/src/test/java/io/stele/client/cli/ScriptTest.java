@@ -63,14 +63,15 @@ final class ScriptTest {
         assertAll(checks);
     }
 
-    /** Names what depends on the server's identity, and the remaining time of a lease of 100 s. */
+    /** Names what depends on the server's identity, and the remaining time of a lease of 100 or 200 s. */
     private static String normalized(String text, Header header) {
         return text.replace(Long.toUnsignedString(header.clusterId()), "{cluster}")
                 .replace(Long.toUnsignedString(header.memberId()), "{member}")
                 .replace(Long.toHexString(header.clusterId()), "{cluster in hex}")
                 .replace(Long.toHexString(header.memberId()), "{member in hex}")
                 .replaceAll("(\"raft_term\":|\"RaftTerm\" : )" + header.raftTerm(), "$1{term}")
-                .replaceAll("(remaining\\(|\"ttl\":|\"TTL\" : )([1-9]\\d|100)\\b", "$1{remaining}");
+                .replaceAll("(remaining\\(|\"ttl\":|\"TTL\" : )([1-9]\\d|100)\\b", "$1{remaining}")
+                .replaceAll("remaining\\((1\\d\\d|200)s", "remaining({over 100}s");
     }
 
     private static Script.Outcome run(Script.Step step, Script.Leases leases) {
