@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Users and roles over the native protocol. */
 class UsersAndRolesTest {
+    /** etcd takes no password hash for a new user, so the client sets the password in a second change. */
+    private static final int CHANGES_TO_ADD_USER = System.getProperty("etcd.program") == null ? 1 : 2;
+
     @Test
     void shouldChangeAndListUsersAndRoles(@TempDir Path directory) {
         try (EmbeddedStele server = SmallNode.start(directory);
@@ -44,7 +47,7 @@ class UsersAndRolesTest {
             assertArrayEquals(end, permission.rangeEnd());
             AuthResult status = auth.status().join();
             assertFalse(status.isEnabled());
-            assertEquals(7, status.authRevision());
+            assertEquals(6 + CHANGES_TO_ADD_USER, status.authRevision());
             refused("etcdserver: user name already exists", auth.addUser("u", "x"));
             refused("etcdserver: root user does not exist", auth.enable());
             refused("bcrypt: password length exceeds 72 bytes", auth.addUser("v", "x".repeat(73)));
