@@ -108,6 +108,13 @@ public final class MemberTable {
         refresh();
     }
 
+    /** Gives the only member another name and address, without a log entry. */
+    public void move(long memberId, String name, List<String> peerUrls) {
+        assert membership.memberIds().length == 1;
+        put(member(memberId).with(new MemberRecord(memberId, name, peerUrls, null)));
+        refresh();
+    }
+
     /** Applies a committed change. */
     public void apply(DirectBuffer buffer, int offset, int length) {
         MembershipChange change = MembershipChange.decode(buffer, offset, length);

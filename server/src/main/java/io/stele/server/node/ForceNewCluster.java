@@ -3,6 +3,9 @@ package io.stele.server.node;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.StateMachine;
 import io.stele.membership.Membership;
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerConfig;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
@@ -10,6 +13,7 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +47,8 @@ final class ForceNewCluster {
     }
 
     /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
-    void begin(long revisionBump) {
+    void begin(ServerConfig config) {
+        long revisionBump = config.cluster().revisionBump();
         if (metadata.isFenced()) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
@@ -69,6 +74,9 @@ final class ForceNewCluster {
                             + " start them again",
                     others(membership));
         }
+        config.cluster().movedMembers().stream()
+                .filter(moved -> moved.name().equals(config.name()))
+                .forEach(this::moveTo);
         if (revisionBump > 0) {
             long revision = machine.revision();
             MachineRestore.bump(store, revisionBump, true);
@@ -82,6 +90,15 @@ final class ForceNewCluster {
         clearVoteFloor();
         LOG.warn("remove --force-new-cluster before the next start: it would remove every member added since,"
                 + " and compact again");
+    }
+
+    /** In the same checkpoint as the removals: at its new address, a copy must never know its original's peers. */
+    private void moveTo(InitialMember moved) {
+        List<String> peerUrls =
+                moved.peerUrls().stream().map(ListenUrl::toString).toList();
+        machine.members().move(memberId, moved.name(), peerUrls);
+        StateMachine.markInstalled(store);
+        LOG.warn("--force-new-cluster lists this member at {}, as --moved-members requests", peerUrls);
     }
 
     private void applyLog() {

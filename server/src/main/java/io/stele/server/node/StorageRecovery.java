@@ -104,7 +104,7 @@ final class StorageRecovery implements AutoCloseable {
         metadata.beginIncarnationAfter(metadata.incarnation());
         if (config.cluster().forcesNew()) {
             forkBackup();
-            new ForceNewCluster(metadata, wal, state).begin(config.cluster().revisionBump());
+            new ForceNewCluster(metadata, wal, state).begin(config);
             state.close();
             state = exchange.open();
         }
