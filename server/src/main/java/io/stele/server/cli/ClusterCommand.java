@@ -15,7 +15,8 @@ import picocli.CommandLine.Command;
             ClusterJobCommands.Resize.class,
             ClusterPodCommands.WaitToStop.class,
             ClusterPodCommands.Recover.class,
-            ClusterPodCommands.Restore.class
+            ClusterPodCommands.Restore.class,
+            ClusterPodCommands.Move.class
         },
         synopsisSubcommandLabel = "COMMAND")
 final class ClusterCommand {}

@@ -6,6 +6,7 @@ import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.Volume;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
+import io.stele.server.lifecycle.rules.Survey;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -54,20 +55,32 @@ final class ClusterPodCommands {
                 names = "--lost",
                 split = ",",
                 paramLabel = "NAME",
-                description = "Pods that do not answer, and whose members can never return. If a majority of the old"
+                description = "Members that do not answer, and whose data can never return. If a majority of the old"
                         + " members does return, there are two clusters.")
         private final List<String> lost = new ArrayList<>();
 
         /** Throws unless the request would be followed now. */
-        RecoveryRequest check(PodSettings pod, RecoveryRequest.Kind kind) {
-            lost.forEach(name -> pod.surveyor().roster().numberOf("--lost", name));
+        RecoveryRequest check(PodSettings pod, RecoveryRequest.Kind kind) throws IOException {
+            Survey survey = pod.surveyor().surveyVolumes();
+            lost.stream()
+                    .filter(name -> !survey.listsName(name))
+                    .forEach(name -> pod.surveyor().roster().numberOf("--lost", name));
             RecoveryRequest request = new RecoveryRequest(kind, lost, false);
-            String refusal = RecoveryRule.refusal(
-                    request, pod.self(), pod.volume().hasData(), pod.surveyor().survey());
+            String refusal =
+                    RecoveryRule.refusal(request, pod.self(), pod.volume().hasData(), survey);
             if (refusal != null) {
                 throw new IllegalStateException("refusing to begin a new cluster: " + refusal);
             }
             return request;
+        }
+
+        /** For a request that needs no preparation. */
+        void submit(RecoveryRequest.Kind kind, PrintWriter out) throws IOException {
+            PodSettings pod = place.read();
+            Closeable lock = pod.volume().lockRequests();
+            try (lock) {
+                submit(pod, kind, out);
+            }
         }
 
         void submit(PodSettings pod, RecoveryRequest.Kind kind, PrintWriter out) throws IOException {
@@ -121,12 +134,29 @@ final class ClusterPodCommands {
 
         @Override
         public Integer call() throws IOException {
-            PodSettings pod = cluster.place.read();
-            Closeable lock = pod.volume().lockRequests();
-            try (lock) {
-                cluster.submit(
-                        pod, RecoveryRequest.Kind.RECOVER, spec.commandLine().getOut());
-            }
+            cluster.submit(RecoveryRequest.Kind.RECOVER, spec.commandLine().getOut());
+            return 0;
+        }
+    }
+
+    /** {@code stele cluster move}. */
+    @Command(
+            name = "move",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "After the volumes of a whole cluster were copied or moved to other names: continue their"
+                    + " data as a separate cluster under this roster. Run it in one pod while all pods wait. It names"
+                    + " the pod with the newest data if this one is not.")
+    static final class Move implements Callable<Integer> {
+        @Mixin
+        private NewCluster cluster;
+
+        @Spec
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws IOException {
+            cluster.submit(RecoveryRequest.Kind.MOVE, spec.commandLine().getOut());
             return 0;
         }
     }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         showEndOfOptionsDelimiterInUsageHelp = true,
         description = "Run this pod's member. It resumes from its data, joins the quorum with an empty volume, or waits"
-                + " and logs why. It begins a cluster only after 'bootstrap', 'recover' or 'restore'. Run it again"
-                + " whenever it exits, also with code 0.")
+                + " and logs why. It begins a cluster only after 'bootstrap', 'recover', 'restore' or 'move'."
+                + " Run it again whenever it exits, also with code 0.")
 final class ClusterStartCommand implements Callable<Integer> {
     @Mixin
     private RosterOptions roster;
@@ -50,7 +50,7 @@ final class ClusterStartCommand implements Callable<Integer> {
         PodSettings pod = PodSettings.read(roster.roster(), volume, serverFlags);
         volume.saveServerFlags(serverFlags);
         List<String> flags = new ArrayList<>(serverFlags);
-        flags.addAll(new PodStart(pod.self(), volume, pod.surveyor(), job).awaitFlags());
+        flags.addAll(new PodStart(pod.self(), volume, pod.surveyor(), pod.config(), job).awaitFlags());
         RunningPod running = new RunningPod(pod.self(), volume, pod.surveyor());
         running.watchRequests(() -> System.exit(0));
         return Main.run(flags.toArray(String[]::new), server -> running.invite(server.node()));

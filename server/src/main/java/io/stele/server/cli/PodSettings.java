@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param self the pod's number in the roster
  * @param server the server's command, with its values
  */
-record PodSettings(int self, Volume volume, Surveyor surveyor, CommandSpec server) {
+record PodSettings(int self, Volume volume, Surveyor surveyor, ServerConfig config, CommandSpec server) {
     /** {@code stele cluster start} chooses these. */
     private static final List<String> RESERVED =
             List.of("--data-dir", "--initial-cluster", "--initial-cluster-state", "--discovery-srv");
@@ -47,7 +47,7 @@ record PodSettings(int self, Volume volume, Surveyor surveyor, CommandSpec serve
             throw new ConfigException("--listen-peer-urls must be set, so that the other pods reach this member");
         }
         int self = roster.numberOf("--name", config.name());
-        return new PodSettings(self, volume, new Surveyor(roster, config.peerTls()), server);
+        return new PodSettings(self, volume, new Surveyor(roster, config.peerTls()), config, server);
     }
 
     /** The server's values of the backup flags that another command has too. */

@@ -1,15 +1,25 @@
 package io.stele.server.lifecycle;
 
 import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerConfig;
 import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.StartRule.Decision;
 import io.stele.server.lifecycle.rules.Survey;
+import io.stele.server.lifecycle.rules.VolumeReport;
+import io.stele.server.lifecycle.rules.VolumeState;
+import io.stele.server.lifecycle.rules.VolumeState.Data;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
 import org.slf4j.event.Level;
 
 /** Takes the steps of {@link StartRule} until one of them starts the member. */
@@ -25,9 +35,15 @@ public final class PodStart {
     private final BootstrapJob.Reporter reporter;
     private final ChangeLog log = new ChangeLog();
     private final long startNs = System.nanoTime();
+    private final ChangeLog portLog = new ChangeLog();
+    private final ServerConfig config;
+    private Map<Path, FileTime> dataFiles = Map.of();
+    private Data data = Data.NONE;
+    private VolumeReports reports;
 
     /** With a null {@code bootstrapJob}, the pod never gets a permit. */
-    public PodStart(int self, Volume volume, Surveyor surveyor, ListenUrl bootstrapJob) {
+    public PodStart(int self, Volume volume, Surveyor surveyor, ServerConfig config, ListenUrl bootstrapJob) {
+        this.config = config;
         this.self = self;
         this.volume = volume;
         this.surveyor = surveyor;
@@ -38,11 +54,52 @@ public final class PodStart {
     /** Waits until the member may start, and returns the server flags that say how. */
     public List<String> awaitFlags() throws IOException, InterruptedException {
         List<String> flags = List.of();
-        while (flags.isEmpty()) {
-            Survey survey = surveyor.surveyWithout(self);
-            flags = take(StartRule.decide(self, volume.state(System.currentTimeMillis()), survey), survey);
+        try {
+            while (flags.isEmpty()) {
+                VolumeState state = new VolumeState(
+                        readData(), volume.isBootstrapping(), volume.request(System.currentTimeMillis()));
+                publish(state.report());
+                Survey survey = surveyor.surveyWithout(self, state.request() != null);
+                if (volume.dataFiles().equals(dataFiles)
+                        && Objects.equals(state.request(), volume.request(System.currentTimeMillis()))) {
+                    flags = take(StartRule.decide(self, state, survey), survey);
+                }
+            }
+        } finally {
+            CloseHelper.close(reports);
         }
         return flags;
+    }
+
+    private Data readData() throws IOException {
+        if (!volume.dataFiles().equals(dataFiles)) {
+            data = volume.hasData()
+                    ? StoredMember.read(volume.data(), config.optional().walDirectory(), roster, this::isHere)
+                    : Data.NONE;
+            dataFiles = volume.dataFiles();
+        }
+        return data;
+    }
+
+    /** With {@code --moved-members}, the operator has confirmed the new address. */
+    private boolean isHere(List<String> peerUrls) {
+        return roster.podOf(peerUrls) == self
+                || config.cluster().movedMembers().contains(roster.pods().get(self));
+    }
+
+    private void publish(VolumeReport report) {
+        if (reports == null && report != null) {
+            List<ListenUrl> urls = config.cluster().listenPeerUrls();
+            ListenUrl listen = urls.contains(roster.url(self)) ? roster.url(self) : urls.get(0);
+            try {
+                reports = new VolumeReports(listen.address(), roster.url(self));
+            } catch (IOException e) {
+                portLog.log(Level.WARN, "a recovery will not see this volume: cannot listen on " + listen + ": " + e);
+            }
+        }
+        if (reports != null) {
+            reports.publish(report);
+        }
     }
 
     /** Empty if the step does not start the member. */
@@ -51,18 +108,26 @@ public final class PodStart {
         IntPredicate isReplica = pod -> pod < roster.replicas();
         return switch (decision.action()) {
             case WAIT, REFUSE -> pause();
-            case REPORT_EMPTY -> reporter != null && reporter.report() ? change(volume::savePermit) : pause();
+            case REPORT_EMPTY -> reporter != null && reporter.report() ? bootstrap() : pause();
             case DISCARD_REQUEST -> change(volume::discardRequest);
-            case DISCARD_PERMIT -> change(volume::discardPermit);
+            case DISCARD_PERMIT -> change(volume::endBootstrap);
             case RESTORE -> change(volume::installRestored);
             case SET_ASIDE ->
                 change(() -> volume.setAside(
                         Long.toHexString(survey.quorum().listedAt(self).id())));
             case RESUME -> flags("existing", isReplica, false);
             // A member without a quorum could name an earlier member at this address.
-            case JOIN -> flags("existing", pod -> survey.pod(pod).state() == Sighting.State.QUORUM, false);
-            // A member that bootstraps alone draws a random cluster ID.
-            case BOOTSTRAP -> flags("new", pod -> false, false);
+            case JOIN -> {
+                volume.endBootstrap(); // 'rm data/*' leaves the marks
+                yield flags("existing", pod -> survey.pod(pod).state() == Sighting.State.QUORUM, false);
+            }
+            case BOOTSTRAP -> bootstrap();
+            case MOVE -> {
+                volume.beginRecovery();
+                List<String> flags = new ArrayList<>(flags("existing", isReplica, true));
+                flags.add("--moved-members=" + roster.initialCluster(IntStream.of(self)));
+                yield flags;
+            }
             case RECOVER -> {
                 volume.beginRecovery();
                 yield flags("existing", isReplica, true);
@@ -70,12 +135,19 @@ public final class PodStart {
         };
     }
 
+    /** A member that bootstraps alone draws a random cluster ID. */
+    private List<String> bootstrap() throws IOException {
+        log.log(Level.INFO, "this pod has the permit to bootstrap the cluster");
+        volume.beginBootstrap();
+        return flags("new", pod -> false, false);
+    }
+
     private void announce(Decision decision) {
         switch (decision.action()) {
             case WAIT, REPORT_EMPTY -> log.log(Level.INFO, "waiting: " + decision.reason());
             case REFUSE -> log.log(Level.ERROR, "refusing to start: " + decision.reason());
             case RESUME, JOIN, BOOTSTRAP, DISCARD_PERMIT -> log.log(Level.INFO, decision.reason());
-            case DISCARD_REQUEST, SET_ASIDE, RESTORE, RECOVER -> log.log(Level.WARN, decision.reason());
+            case DISCARD_REQUEST, SET_ASIDE, RESTORE, RECOVER, MOVE -> log.log(Level.WARN, decision.reason());
         }
     }
 

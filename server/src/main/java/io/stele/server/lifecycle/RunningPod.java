@@ -53,6 +53,12 @@ public final class RunningPod {
         Set<Integer> missing = new TreeSet<>();
         IntStream.range(0, roster.replicas()).filter(pod -> pod != self).forEach(missing::add);
         repeat("invitations", INVITE_INTERVAL_MS, log, () -> {
+            if (volume.isBootstrapping()) {
+                if (!node.isPublished() || !node.areMembersDurable()) {
+                    return false;
+                }
+                volume.endBootstrap();
+            }
             // A pod that was listed once is not added again: an upgrade may have removed it on purpose.
             node.others().forEach(member -> missing.remove(roster.podOf(member.peerUrls())));
             if (missing.isEmpty()) {
@@ -80,7 +86,7 @@ public final class RunningPod {
             return false;
         }
         boolean isUrgent = volume.isRequestUrgent();
-        Survey survey = surveyor.survey();
+        Survey survey = surveyor.surveyVolumes();
         String refusal = RecoveryRule.refusal(request, self, volume.hasData(), survey);
         if (refusal != null && (isUrgent || request.isExpired() || survey.quorum() != null)) {
             log.log(Level.WARN, "discarding the request for a new cluster: " + refusal);

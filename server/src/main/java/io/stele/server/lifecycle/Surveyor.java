@@ -64,11 +64,16 @@ public final class Surveyor {
 
     /** Asks all pods at once. */
     public Survey survey() {
-        return surveyWithout(ListedMember.NO_POD);
+        return surveyWithout(ListedMember.NO_POD, false);
+    }
+
+    /** For a recovery: also asks each pod whose member does not run what its volume holds. */
+    public Survey surveyVolumes() {
+        return surveyWithout(ListedMember.NO_POD, true);
     }
 
     /** For a pod that knows that its own member is not running. */
-    Survey surveyWithout(int self) {
+    Survey surveyWithout(int self, boolean asksVolumes) {
         List<CompletableFuture<Sighting>> sightings = new ArrayList<>();
         for (int i = 0; i < roster.pods().size(); i++) {
             int pod = i;
@@ -76,7 +81,8 @@ public final class Surveyor {
             sightings.add(
                     pod == self
                             ? CompletableFuture.completedFuture(Sighting.without(name, State.NO_MEMBER, ""))
-                            : CompletableFuture.supplyAsync(() -> look(pod), task -> Daemons.start("survey", task))
+                            : CompletableFuture.supplyAsync(
+                                            () -> look(pod, asksVolumes), task -> Daemons.start("survey", task))
                                     .completeOnTimeout(
                                             Sighting.without(name, State.SILENT, "timed out"),
                                             POD_TIMEOUT_MS,
@@ -94,7 +100,7 @@ public final class Surveyor {
         return new PeerAddress(url.host(), url.port(), url.isTls());
     }
 
-    private Sighting look(int pod) {
+    private Sighting look(int pod, boolean asksVolume) {
         String name = roster.name(pod);
         try {
             InetAddress.getAllByName(roster.url(pod).host());
@@ -107,7 +113,7 @@ public final class Surveyor {
         try (MemberConnection member = MemberConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
             return ask(pod, member);
         } catch (ConnectException e) {
-            return Sighting.without(name, State.NO_MEMBER, "");
+            return Sighting.waiting(name, asksVolume ? VolumeReports.ask(roster.url(pod)) : null);
         } catch (IOException | IndexOutOfBoundsException e) {
             return Sighting.without(name, State.SILENT, PrintableText.of(MemberConnection.describe(e)));
         }
@@ -125,7 +131,11 @@ public final class Surveyor {
             long id = record.memberId();
             int listedPod = roster.podOf(record.peerUrls());
             listed.add(new ListedMember(
-                    id, listedPod, list.voterIds().contains(id), !record.name().isEmpty()));
+                    id,
+                    listedPod,
+                    list.voterIds().contains(id),
+                    !record.name().isEmpty(),
+                    PrintableText.of(record.name())));
             if (id == member.memberId()) {
                 isOwn &= listedPod == pod;
                 clientUrls.put(id, record.clientUrls());

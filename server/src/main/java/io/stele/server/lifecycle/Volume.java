@@ -6,18 +6,20 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
-import io.stele.server.lifecycle.rules.VolumeState;
-import io.stele.storage.file.DiskFileStore;
-import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 import org.slf4j.Logger;
@@ -27,14 +29,15 @@ import org.slf4j.LoggerFactory;
  * The directory that a pod keeps across restarts. Each change is synced before its method returns.
  *
  * <pre>
- *  data/                the member's data directory; the two marks are inside, so that they are lost with the data
- *  data/.bootstrap      the permit to bootstrap
+ *  data/                the member's data directory; the two marks count only while it holds data
+ *  data/.bootstrap      a bootstrap has begun, and has yet to store its member list
  *  data/.invite         this member began the cluster, and has yet to add the other pods
  *  before-NAME/         a former data directory
  *  recover-request      the operator's request to recover: the names of the lost pods, one on each line
  *  restore-request      the same for a restore
+ *  move-request         the same for a move
  *  restore-data/        the data directory that a restore has prepared
- *  force-new-cluster    a request to recover that is made by hand, and waits for the next start
+ *  force-new-cluster    as recover-request, but made by hand; it waits for the next start
  *  .server-flags        the flags of the last start, each followed by a NUL, for commands that run in the same pod
  *  .request-lock        held by a command while it prepares a request
  * </pre>
@@ -48,6 +51,7 @@ public final class Volume {
     private static final String INVITE = ".invite";
     private static final String RECOVER = "recover-request";
     private static final String RESTORE = "restore-request";
+    private static final String MOVE = "move-request";
     private static final String BY_HAND = "force-new-cluster";
     private static final String SERVER_FLAGS = ".server-flags";
 
@@ -66,46 +70,61 @@ public final class Volume {
         return root.resolve("restore-data");
     }
 
-    public boolean hasData() {
-        return Files.exists(data().resolve(Superblock.NAME));
+    /** Whether any part of a member's data is left. */
+    public boolean hasData() throws IOException {
+        return !dataFiles().isEmpty();
     }
 
-    /** Only while the member is not running, because it opens the data directory. */
-    VolumeState state(long nowMs) throws IOException {
-        boolean mayBootstrap = Files.exists(data().resolve(PERMIT));
-        RecoveryRequest request = request(nowMs);
-        if (!hasData()) {
-            return new VolumeState(false, 0, 0, mayBootstrap, request);
+    /** Each file of the member's data with its last change, to notice when an operator replaces or deletes one. */
+    Map<Path, FileTime> dataFiles() throws IOException {
+        Map<Path, FileTime> files = new HashMap<>();
+        if (Files.notExists(data())) {
+            return files;
         }
-        try (DiskFileStore files = DiskFileStore.openExisting(data());
-                Superblock superblock = Superblock.open(files)) {
-            return new VolumeState(true, superblock.clusterId(), superblock.memberId(), mayBootstrap, request);
-        } catch (StorageException e) {
-            LOG.warn("cannot read the member's identity: {}", e.getMessage());
-            return new VolumeState(true, 0, 0, mayBootstrap, request);
+        try (DirectoryStream<Path> entries =
+                Files.newDirectoryStream(data(), "{" + Superblock.NAME + ",pages,wal-*.log}")) {
+            for (Path entry : entries) {
+                files.put(entry, Files.getLastModifiedTime(entry));
+            }
         }
+        return files;
+    }
+
+    /** Release 0.5.0 left the first mark behind, but not the second. */
+    boolean isBootstrapping() {
+        return Files.exists(data().resolve(PERMIT)) && hasInvitations();
     }
 
     // ---- the operator's requests
 
     /** The pending request, or null. A restore whose data has moved into place is no longer pending. */
     RecoveryRequest request(long nowMs) throws IOException {
-        for (String name : List.of(RESTORE, RECOVER, BY_HAND)) {
+        for (String name : List.of(RESTORE, RECOVER, MOVE, BY_HAND)) {
             Path file = root.resolve(name);
             if (!Files.exists(file) || (name.equals(RESTORE) && !Files.exists(staged()))) {
                 continue;
             }
             try {
                 long ageMs = Math.abs(nowMs - Files.getLastModifiedTime(file).toMillis());
-                return new RecoveryRequest(
-                        name.equals(RESTORE) ? RecoveryRequest.Kind.RESTORE : RecoveryRequest.Kind.RECOVER,
-                        name.equals(BY_HAND) ? List.of() : Files.readAllLines(file),
-                        ageMs > REQUEST_AGE_MS_MAX);
+                if (!Files.isReadable(file) && Files.size(file) > 0) {
+                    LOG.warn("cannot read {}, which another user has written; treating it as expired", file);
+                    return new RecoveryRequest(kindOf(name), List.of(), true);
+                }
+                String text = Files.size(file) == 0 ? "" : new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+                return new RecoveryRequest(kindOf(name), text.lines().toList(), ageMs > REQUEST_AGE_MS_MAX);
             } catch (NoSuchFileException e) {
                 LOG.debug("{} was withdrawn", file);
             }
         }
         return null;
+    }
+
+    private static RecoveryRequest.Kind kindOf(String fileName) {
+        return switch (fileName) {
+            case RESTORE -> RecoveryRequest.Kind.RESTORE;
+            case MOVE -> RecoveryRequest.Kind.MOVE;
+            default -> RecoveryRequest.Kind.RECOVER;
+        };
     }
 
     /** Whether the pending request came from a command, and so does not wait for the next start. */
@@ -115,7 +134,12 @@ public final class Volume {
 
     /** Keeps a second command from preparing a request, until the result is closed. */
     public Closeable lockRequests() throws IOException {
-        FileChannel lock = FileChannel.open(root.resolve(".request-lock"), CREATE, WRITE);
+        requireMembersUser();
+        Path file = root.resolve(".request-lock");
+        if (Files.exists(file) && !Files.isWritable(file)) {
+            Files.delete(file); // left by another user, with release 0.5.0
+        }
+        FileChannel lock = FileChannel.open(file, CREATE, WRITE);
         if (lock.tryLock() == null) {
             lock.close();
             throw new IOException("another recovery or restore is being prepared in " + root);
@@ -123,8 +147,30 @@ public final class Volume {
         return lock;
     }
 
+    /** The member could not read what another user prepares, least of all root. */
+    private void requireMembersUser() throws IOException {
+        Path probe = Files.createTempFile(root, ".user", "");
+        try {
+            if (!Files.getOwner(probe).equals(Files.getOwner(root.resolve(SERVER_FLAGS)))) {
+                throw wrongUser();
+            }
+        } finally {
+            Files.delete(probe);
+        }
+    }
+
+    private IOException wrongUser() throws IOException {
+        String user = Files.getOwner(root.resolve(SERVER_FLAGS)).getName();
+        return new IOException("the member in " + root + " runs as the user " + user
+                + "; run this command as that user, for example with 'sudo -E -u " + user + "'");
+    }
+
     public void submit(RecoveryRequest request) throws IOException {
-        String name = request.kind() == RecoveryRequest.Kind.RESTORE ? RESTORE : RECOVER;
+        String name = switch (request.kind()) {
+            case RECOVER -> RECOVER;
+            case RESTORE -> RESTORE;
+            case MOVE -> MOVE;
+        };
         write(root.resolve(name), String.join("\n", request.lostPods()));
     }
 
@@ -136,6 +182,7 @@ public final class Volume {
 
     /** The request is gone before the member starts, so a crash can lose it but never repeat it. */
     void beginRecovery() throws IOException {
+        endBootstrap();
         write(data().resolve(INVITE), "");
         deleteRequests();
     }
@@ -152,21 +199,21 @@ public final class Volume {
     }
 
     private void deleteRequests() throws IOException {
-        for (String name : List.of(BY_HAND, RECOVER, RESTORE)) {
+        for (String name : List.of(BY_HAND, RECOVER, MOVE, RESTORE)) {
             delete(root.resolve(name));
         }
     }
 
     // ---- the data directory
 
-    void savePermit() throws IOException {
+    void beginBootstrap() throws IOException {
         PrivateFiles.createDirectories(data());
         sync(root);
         write(data().resolve(INVITE), "");
         write(data().resolve(PERMIT), "");
     }
 
-    void discardPermit() throws IOException {
+    void endBootstrap() throws IOException {
         if (!hasData()) {
             endInvitations();
         }
@@ -193,14 +240,12 @@ public final class Volume {
 
     // ---- the server's flags
 
-    /** A failure is only logged: a member must start on a full disk. */
+    /** The file's owner shows the member's user. A failure is only logged: a member must start on a full disk. */
     public void saveServerFlags(List<String> flags) {
         Path file = root.resolve(SERVER_FLAGS);
         try {
             Files.createDirectories(root);
-            if (!Files.exists(file) || !serverFlags().equals(flags)) {
-                write(file, flags.isEmpty() ? "" : String.join("\0", flags) + "\0");
-            }
+            write(file, flags.isEmpty() ? "" : String.join("\0", flags) + "\0");
         } catch (IOException e) {
             LOG.warn("cannot save {}, which the other 'stele cluster' commands read: {}", file, e.toString());
         }
@@ -211,6 +256,9 @@ public final class Volume {
         if (!Files.exists(file)) {
             throw new ConfigException(
                     "'stele cluster start' has not run with --volume " + root + "; run this command in a member's pod");
+        }
+        if (!Files.isReadable(file)) {
+            throw wrongUser();
         }
         List<String> parts = List.of(Files.readString(file).split("\0", -1));
         return parts.subList(0, parts.size() - 1);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.config.InitialMember;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.server.lifecycle.rules.VolumeState;
@@ -22,9 +23,9 @@ class VolumeTest {
     @Test
     void shouldLetAFileMadeByHandWaitAndExpire() throws IOException {
         Volume volume = new Volume(root);
-        long nowMs = Files.getLastModifiedTime(Files.writeString(root.resolve("force-new-cluster"), "any text"))
+        long nowMs = Files.getLastModifiedTime(Files.writeString(root.resolve("force-new-cluster"), "a\nb\n"))
                 .toMillis();
-        assertEquals(new RecoveryRequest(Kind.RECOVER, List.of(), false), volume.request(nowMs));
+        assertEquals(new RecoveryRequest(Kind.RECOVER, List.of("a", "b"), false), volume.request(nowMs));
         assertFalse(volume.isRequestUrgent());
         assertTrue(volume.request(nowMs + Volume.REQUEST_AGE_MS_MAX + 1).isExpired());
     }
@@ -49,10 +50,17 @@ class VolumeTest {
     }
 
     @Test
-    void shouldNotTakeDamagedDataForAnEmptyVolume() throws IOException {
+    void shouldNotTakeDamagedOrPartialDataForAnEmptyVolume() throws IOException {
         Volume volume = new Volume(root);
-        Files.writeString(Files.createDirectory(volume.data()).resolve("superblock"), "damaged");
-        assertEquals(new VolumeState(true, 0, 0, false, null), volume.state(0));
+        volume.beginBootstrap();
+        assertFalse(volume.hasData());
+        Roster roster = new Roster(InitialMember.parseList("--roster", "a=http://127.0.0.1:2380"), 1);
+        for (String name : List.of("superblock", "pages", "wal-1.log")) {
+            Path file = Files.writeString(volume.data().resolve(name), "damaged");
+            assertTrue(volume.hasData(), name);
+            assertEquals(VolumeState.Data.UNREADABLE, StoredMember.read(volume.data(), null, roster, urls -> true));
+            Files.delete(file);
+        }
     }
 
     @Test

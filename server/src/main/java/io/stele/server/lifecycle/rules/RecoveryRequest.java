@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * An operator's request that one pod begins a new cluster, once.
  *
- * @param lostPods names of the pods that the operator has declared permanently lost
+ * @param lostPods names of the pods and members whose data the operator gives up
  * @param isExpired whether it is too old to be meant for the present outage
  */
 public record RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpired) {
@@ -14,7 +14,9 @@ public record RecoveryRequest(Kind kind, List<String> lostPods, boolean isExpire
         /** The pod's own data. */
         RECOVER,
         /** A data directory that was restored beside the pod's own. */
-        RESTORE
+        RESTORE,
+        /** The pod's own data, which was written under another roster. */
+        MOVE
     }
 
     public RecoveryRequest {

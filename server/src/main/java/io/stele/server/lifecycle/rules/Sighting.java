@@ -8,6 +8,7 @@ import java.util.List;
  * @param clusterId 0 unless a member answered, as are the next two
  * @param members the answering member's list; empty if it has no state yet
  * @param failure why the pod is {@link State#SILENT}, for messages
+ * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
  */
 public record Sighting(
         String name,
@@ -16,14 +17,15 @@ public record Sighting(
         long memberId,
         long commitIndex,
         List<ListedMember> members,
-        String failure) {
+        String failure,
+        VolumeReport volume) {
     /** The outcomes of a request for the member list. */
     public enum State {
         /** The name does not resolve: the pod does not exist, or DNS fails. */
         NO_ADDRESS,
         /** Nothing answered, or something other than this pod's member. A quorum may be behind it. */
         SILENT,
-        /** The host refused the connection, so no member runs there. */
+        /** The host refused the connection, so no member runs there. Its volume may still hold data. */
         NO_MEMBER,
         /** A member answered, but no quorum confirmed its list. */
         NO_QUORUM,
@@ -35,6 +37,22 @@ public record Sighting(
         members = List.copyOf(members);
     }
 
+    public Sighting(
+            String name,
+            State state,
+            long clusterId,
+            long memberId,
+            long commitIndex,
+            List<ListedMember> members,
+            String failure) {
+        this(name, state, clusterId, memberId, commitIndex, members, failure, null);
+    }
+
+    /** A pod that refused the connection, with its report if it gave one. */
+    public static Sighting waiting(String name, VolumeReport volume) {
+        return new Sighting(name, State.NO_MEMBER, 0, 0, 0, List.of(), "", volume);
+    }
+
     /** A pod in which no member answered. */
     public static Sighting without(String name, State state, String failure) {
         return new Sighting(name, state, 0, 0, 0, List.of(), failure);
@@ -42,6 +60,15 @@ public record Sighting(
 
     public boolean hasMember() {
         return state == State.NO_QUORUM || state == State.QUORUM;
+    }
+
+    boolean isEmpty() {
+        return VolumeReport.EMPTY.equals(volume);
+    }
+
+    /** Null unless the pod waits because its volume's member has another address. */
+    VolumeReport misplaced() {
+        return isEmpty() ? null : volume;
     }
 
     /** The member that this list has for a pod, or null. */

@@ -1,24 +1,26 @@
 package io.stele.server.lifecycle.rules;
 
+import io.stele.server.lifecycle.rules.VolumeState.Data;
+
 /**
  * Decides what a pod does before its member runs. The pod observes, takes the one step that {@link #decide} returns,
  * and observes again until a step starts the member. So it may crash between any two steps.
  *
- * <p>Only {@link Action#BOOTSTRAP}, {@link Action#RECOVER} and {@link Action#RESTORE} begin a cluster. Each needs a
- * mark on the volume that an operator's act has left there, and that serves once.
+ * <p>A cluster begins only with the reply to {@link Action#REPORT_EMPTY}, which dies with the process, or with a
+ * request that an operator has left on the volume, and that serves once.
  */
 public final class StartRule {
     /** The steps. */
     public enum Action {
         /** Do nothing for now. */
         WAIT,
-        /** Wait, and tell {@code stele cluster bootstrap}, if it runs, that the volume is empty. */
+        /** Tell {@code stele cluster bootstrap} that the volume is empty. It may reply with the permit. */
         REPORT_EMPTY,
         /** Do nothing: only an operator can resolve what the pod sees. */
         REFUSE,
         /** Delete the operator's request without following it. */
         DISCARD_REQUEST,
-        /** Delete the bootstrap permit, because a cluster exists. */
+        /** Delete the mark of a bootstrap that is over. */
         DISCARD_PERMIT,
         /** Move the data of a former member out of the way. */
         SET_ASIDE,
@@ -28,10 +30,12 @@ public final class StartRule {
         RESUME,
         /** Start an empty member, under the ID that the quorum lists for this pod. */
         JOIN,
-        /** Start the first member of a new cluster. */
+        /** Start a first member again that has its identity, but has not stored its member list. */
         BOOTSTRAP,
         /** Start the member with {@code --force-new-cluster}. */
-        RECOVER
+        RECOVER,
+        /** The same, and give it this pod's peer URL. */
+        MOVE
     }
 
     /** A step, and its reason for the log. */
@@ -44,16 +48,20 @@ public final class StartRule {
         if (volume.request() != null) {
             return onRequest(self, volume, survey);
         }
-        if (volume.mayBootstrap() && isPermitObsolete(volume, survey)) {
-            return new Decision(Action.DISCARD_PERMIT, "a cluster exists, so this pod no longer bootstraps one");
+        Data data = volume.data();
+        if (volume.isBootstrapping() && isBootstrapOver(data, survey)) {
+            return new Decision(Action.DISCARD_PERMIT, "the bootstrap is over, so this pod no longer begins a cluster");
         }
         if (survey.quorum() != null) {
-            return besideQuorum(self, volume, survey);
+            return besideQuorum(self, data, survey);
         }
-        if (volume.mayBootstrap()) {
-            return new Decision(Action.BOOTSTRAP, "this volume has the permit to bootstrap the cluster");
+        if (volume.isBootstrapping()) {
+            return new Decision(Action.BOOTSTRAP, "continuing the bootstrap, which was interrupted");
         }
-        if (volume.hasData()) {
+        if (data.misplaced() != null) {
+            return refuseMisplaced(data);
+        }
+        if (data.exists()) {
             return new Decision(Action.RESUME, "the volume has data, and no quorum answers yet");
         }
         if (survey.hasMember()) {
@@ -71,29 +79,51 @@ public final class StartRule {
     }
 
     private static Decision onRequest(int self, VolumeState volume, Survey survey) {
-        String refusal = RecoveryRule.refusal(volume.request(), self, volume.hasData(), survey);
+        String refusal = RecoveryRule.refusalAtStart(
+                volume.request(), self, volume.data().exists(), volume.data().misplaced(), survey);
         if (refusal != null) {
             return new Decision(Action.DISCARD_REQUEST, "discarding the request for a new cluster: " + refusal);
         }
         return switch (volume.request().kind()) {
             case RECOVER -> new Decision(Action.RECOVER, "as requested, removing all other members");
+            case MOVE -> new Decision(Action.MOVE, "as requested, continuing the data under this roster");
             case RESTORE -> new Decision(Action.RESTORE, "as requested, beginning a cluster from the restored data");
         };
     }
 
-    /** The permit outlasts the first start, because a sole member takes its member list from its flags again. */
-    private static boolean isPermitObsolete(VolumeState volume, Survey survey) {
-        return survey.pods().stream()
-                .anyMatch(pod -> pod.hasMember() && (!volume.hasData() || pod.clusterId() == volume.clusterId()));
+    private static boolean isBootstrapOver(Data data, Survey survey) {
+        return data.memberId() == 0
+                || data.hasMembers()
+                || survey.pods().stream().anyMatch(pod -> pod.hasMember() && pod.clusterId() == data.clusterId());
     }
 
-    private static Decision besideQuorum(int self, VolumeState volume, Survey survey) {
-        if (volume.hasData() && volume.memberId() == 0) {
+    /** The member would contact the peers in its own list, and take its original's place among them. */
+    private static Decision refuseMisplaced(Data data) {
+        String id = Long.toHexString(data.memberId());
+        return new Decision(
+                Action.REFUSE,
+                "the volume belongs to member " + id + " at " + data.misplaced().peerUrl()
+                        + ", which is not this pod's address; if a whole cluster was copied or renamed, run"
+                        + " 'stele cluster move' in one pod; if only this member has a new address, run"
+                        + " 'stelectl member update " + id + "' with its new --peer-urls");
+    }
+
+    private static Decision besideQuorum(int self, Data data, Survey survey) {
+        if (data.exists() && data.memberId() == 0) {
             return new Decision(Action.RESUME, "the member's identity cannot be read; the server will name the cause");
         }
         for (Sighting pod : survey.pods()) {
-            if (pod.state() == Sighting.State.QUORUM && pod.lists(volume.clusterId(), volume.memberId())) {
-                return new Decision(Action.RESUME, "the quorum lists this volume's member");
+            if (pod.state() == Sighting.State.QUORUM && pod.lists(data.clusterId(), data.memberId())) {
+                ListedMember here = pod.listedAt(self);
+                if (here != null && here.id() == data.memberId()) {
+                    return new Decision(Action.RESUME, "the quorum lists this volume's member");
+                }
+                return data.misplaced() != null
+                        ? refuseMisplaced(data)
+                        : new Decision(
+                                Action.REFUSE,
+                                "the quorum lists this volume's member " + Long.toHexString(data.memberId())
+                                        + " at another address; correct the roster, or run 'stelectl member update'");
             }
         }
         if (survey.conflict() != null) {
@@ -107,7 +137,7 @@ public final class StartRule {
                             + " 'replicas' counts");
         }
         String id = Long.toHexString(listed.id());
-        if (!volume.hasData()) {
+        if (!data.exists()) {
             return new Decision(Action.JOIN, "the volume is empty, and the quorum lists this pod as member " + id);
         }
         if (!listed.isStarted() && !listed.isVoter()) {
@@ -115,8 +145,8 @@ public final class StartRule {
         }
         return new Decision(
                 Action.REFUSE,
-                "the volume holds member " + Long.toHexString(volume.memberId()) + " of cluster "
-                        + Long.toHexString(volume.clusterId()) + ", but the quorum lists this pod as member " + id
+                "the volume holds member " + Long.toHexString(data.memberId()) + " of cluster "
+                        + Long.toHexString(data.clusterId()) + ", but the quorum lists this pod as member " + id
                         + " of cluster " + Long.toHexString(survey.quorum().clusterId())
                         + "; to join that cluster, move the data directory away");
     }

@@ -34,6 +34,14 @@ public record Survey(List<Sighting> pods, int replicas) {
         return pods.stream().anyMatch(Sighting::hasMember);
     }
 
+    /** Whether a member list, or the volume of a waiting pod, has a member of this name. */
+    public boolean listsName(String name) {
+        return pods.stream()
+                .flatMap(pod ->
+                        (pod.volume() == null ? pod.members() : pod.volume().voters()).stream())
+                .anyMatch(member -> member.name().equals(name));
+    }
+
     /** Names two pods whose quorums are of different clusters; null if there are none. */
     String conflict() {
         for (Sighting one : pods) {

@@ -49,6 +49,9 @@ final class Disturbances {
                     world -> steps.start(world, pod, writeCount) && crash(world, pod));
         }
         addAt("lose volume", pod, world -> loseVolume(world, pod));
+        addAt("delete data/*", pod, world -> deleteVisibleFiles(world, pod));
+        addAt("delete the superblock", pod, world -> deleteSuperblock(world, pod));
+        addAt("delete pages and WAL", pod, world -> deleteState(world, pod));
         addAt("cut off", pod, world -> !world.pods[pod].isFar && cutOff(world.pods[pod]));
         for (Dns dns : List.of(Dns.NOWHERE, Dns.CLOSED_PORT, Dns.FOREIGN_MEMBER)) {
             addAt("DNS leads to " + dns, pod, world -> misdirect(world.pods[pod], dns));
@@ -62,6 +65,7 @@ final class Disturbances {
     private void addForRelease(int podCount) {
         add("lose all volumes", world -> IntStream.range(0, podCount).allMatch(pod -> loseVolume(world, pod)));
         add("lose a majority", world -> IntStream.rangeClosed(0, podCount / 2).allMatch(pod -> loseVolume(world, pod)));
+        add("install on copies under other names", Disturbances::installOnCopies);
         add("crash all", world -> IntStream.range(0, podCount).allMatch(pod -> crash(world, pod)));
         add("cut off the Jobs", world -> List.of(world.pods).stream().allMatch(Disturbances::cutOff));
         add("crash the bootstrap Job", this::crashJob);
@@ -116,6 +120,42 @@ final class Disturbances {
         return true;
     }
 
+    private static boolean deleteVisibleFiles(World world, int self) {
+        Pod pod = world.pods[self];
+        Pod before = pod.copy();
+        pod.erase();
+        pod.hasPermit = before.hasPermit;
+        pod.invites = before.invites;
+        return crash(world, self);
+    }
+
+    private static boolean deleteSuperblock(World world, int self) {
+        Pod pod = world.pods[self];
+        if (!pod.hasState || pod.isCopy) {
+            return false;
+        }
+        pod.isUnreadable = true;
+        return crash(world, self);
+    }
+
+    private static boolean deleteState(World world, int self) {
+        Pod pod = world.pods[self];
+        if (!pod.hasState || pod.isUnreadable) {
+            return false;
+        }
+        pod.hasState = false;
+        pod.isCopy = false;
+        return crash(world, self);
+    }
+
+    /** From here on, the model follows the copies. */
+    private static boolean installOnCopies(World world) {
+        for (Pod pod : world.pods) {
+            pod.isCopy = pod.hasState && !pod.isUnreadable;
+        }
+        return install(world, world.replicas());
+    }
+
     private static boolean cutOff(Pod pod) {
         pod.isFar = true;
         return true;
@@ -127,14 +167,14 @@ final class Disturbances {
     }
 
     /** The operator declares the pods lost that have no data, and so makes no false claim. */
-    private static boolean request(World world, int self, Kind kind) {
+    private boolean request(World world, int self, Kind kind) {
         List<String> lost = IntStream.range(0, world.pods.length)
                 .filter(pod -> pod != self && world.pods[pod].cluster < 0)
                 .mapToObj(World::name)
                 .toList();
         RecoveryRequest request = new RecoveryRequest(kind, lost, false);
         Pod pod = world.pods[self];
-        if (RecoveryRule.refusal(request, self, pod.cluster >= 0, world.survey(self, world.replicas())) != null) {
+        if (RecoveryRule.refusal(request, self, pod.cluster >= 0, steps.survey(world, self)) != null) {
             return false;
         }
         pod.request = request;

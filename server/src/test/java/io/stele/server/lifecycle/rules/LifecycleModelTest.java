@@ -37,12 +37,19 @@ class LifecycleModelTest {
 
     @ParameterizedTest
     @EnumSource(OldFault.class)
-    void shouldFindTheFaultsOfTheShellScripts(OldFault fault) {
+    void shouldFindTheFaultsOfEarlierReleases(OldFault fault) {
         String found =
                 assertThrows(Violation.class, () -> walk(3, fault, 20_000)).getMessage();
         boolean isExpected = switch (fault) {
-            case ROLLBACK_REPEATS_BOOTSTRAP, ALWAYS_STAYS, BOOTSTRAP_JOB_IS_RETRIED -> found.startsWith(Steps.UNMEANT);
-            case FILE_FORCES_UNCHECKED -> found.startsWith(Steps.UNMEANT) || found.startsWith(Steps.BESIDE_ANOTHER);
+            case ROLLBACK_REPEATS_BOOTSTRAP, ALWAYS_STAYS, BOOTSTRAP_JOB_IS_RETRIED, PERMIT_OUTLIVES_BOOTSTRAP ->
+                found.startsWith(Steps.UNMEANT);
+            case FILE_FORCES_UNCHECKED ->
+                found.startsWith(Steps.UNMEANT)
+                        || found.startsWith(Steps.BESIDE_ANOTHER)
+                        || found.startsWith(Steps.UNSEEN);
+            case REFUSED_IS_EMPTY -> found.startsWith(Steps.UNSEEN);
+            case PAGES_ARE_NO_DATA -> found.startsWith(Steps.BESIDE_ANOTHER);
+            case COPY_RESUMES -> found.startsWith(Steps.COPY_RAN);
             case OPEN_PORT_IS_A_MEMBER -> found.startsWith(Steps.NO_RETURN);
             case RESTARTS_UNCHECKED -> found.startsWith(Steps.STOPPED_NEEDED);
             case HOOK_HIDES_FAILURE -> found.startsWith(Steps.HOOK_LIED);

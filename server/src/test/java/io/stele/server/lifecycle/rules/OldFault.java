@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
-/** A behaviour of the shell scripts of chart 0.4.0, which the model can take on to show that the check finds it. */
+/** A behaviour of release 0.4.0 or 0.5.0, which the model can take on to show that the check finds it. */
 enum OldFault {
     /** A rollback runs the bootstrap Job of the revision that it returns to. */
     ROLLBACK_REPEATS_BOOTSTRAP,
@@ -17,5 +17,13 @@ enum OldFault {
     /** The hook succeeds after a failure, unless the number of replicas changes. */
     HOOK_HIDES_FAILURE,
     /** A member of the old cluster keeps running after a restore, so its pod never joins. */
-    SURVIVOR_KEEPS_RUNNING
+    SURVIVOR_KEEPS_RUNNING,
+    /** The permit is a file that stays until the first pod restarts, and counts also without data. */
+    PERMIT_OUTLIVES_BOOTSTRAP,
+    /** A recovery takes a refused connection for an empty volume. */
+    REFUSED_IS_EMPTY,
+    /** A volume without a superblock counts as empty. */
+    PAGES_ARE_NO_DATA,
+    /** A pod starts any volume that has data. */
+    COPY_RESUMES
 }

@@ -69,14 +69,68 @@ class RulesTest {
 
     @Test
     void shouldRecoverOnlyWhenNoQuorumCanRunAndFromTheNewestData() {
-        assertNull(recovery(2, "--m"));
+        assertNull(recovery(2, "eem"));
         assertNull(recovery(2, "?xm", "p0", "p1"));
-        assertNull(recovery(4, "---mm"));
-        assertNull(recovery(3, "---mm", "p4"));
-        assertTrue(recovery(3, "---mm").startsWith("p4 has newer data"));
+        assertNull(recovery(4, "eeemm"));
+        assertNull(recovery(3, "eeemm", "p4"));
+        assertTrue(recovery(3, "eeemm").startsWith("p4 has newer data"));
         assertTrue(recovery(2, "?xm", "p0").contains("do not answer: p1;"));
-        assertTrue(recovery(2, "-m-").contains("should elect a leader"));
+        assertTrue(recovery(2, "em-").contains("should elect a leader"));
         assertTrue(recovery(2, "QQm", "p0", "p1").startsWith("p0 serves with a quorum"));
+    }
+
+    @Test
+    void shouldNeedTheOperatorsWordForEachMemberWhoseDataIsUnseen() {
+        assertTrue(recovery(2, "--m").contains("do not answer: p0, p1;"));
+        assertTrue(recovery(2, "--m", "p1").contains("do not answer: p0;"));
+        assertNull(recovery(2, "--m", "p0", "p1"));
+        assertTrue(recovery(3, "eee-m").contains("cannot be compared with that of p4"));
+
+        List<ListedMember> members = List.of(
+                new ListedMember(1, 0, true, true), new ListedMember(2, ListedMember.NO_POD, true, true, "old"));
+        Survey survey = new Survey(List.of(new Sighting("p0", State.NO_QUORUM, 9, 1, 0, members, "")), 1);
+        assertTrue(refusal(Kind.RESTORE, 0, survey).contains("old (not in the roster)"));
+        assertNull(refusal(Kind.RESTORE, 0, survey, "old"));
+    }
+
+    @Test
+    void shouldMoveFromTheNewestLogOnceEachVoterIsFoundOrNamed() {
+        Survey all = new Survey(List.of(copy(0, 2, 90), copy(1, 3, 50), copy(2, 3, 51)), 3);
+        assertTrue(refusal(Kind.MOVE, 0, all).startsWith("p2 has newer data"));
+        assertTrue(refusal(Kind.MOVE, 1, all).startsWith("p2 has newer data"));
+        assertNull(refusal(Kind.MOVE, 2, all));
+        assertTrue(refusal(Kind.RECOVER, 2, all, "p0", "p1").contains("stele cluster move"));
+
+        Survey two = new Survey(List.of(copy(0, 3, 5), copy(1, 3, 5), Sighting.waiting("p2", VolumeReport.EMPTY)), 3);
+        assertTrue(refusal(Kind.MOVE, 0, two).contains("old2 (no waiting pod has its volume)"));
+        assertNull(refusal(Kind.MOVE, 0, two, "old2"));
+        assertTrue(refusal(Kind.MOVE, 2, survey("eem")).contains("nothing to move"));
+    }
+
+    @Test
+    void shouldStartAMisplacedVolumeOnlyWhereTheQuorumListsIt() {
+        VolumeState volume = new VolumeState(
+                new VolumeState.Data(true, 9, 1, true, copy(0, 1, 1).volume()), false, null);
+        assertEquals(
+                StartRule.Action.REFUSE,
+                StartRule.decide(0, volume, survey("---")).action());
+        assertEquals(
+                StartRule.Action.REFUSE,
+                StartRule.decide(1, volume, survey("--QQQ")).action());
+        assertEquals(
+                StartRule.Action.RESUME,
+                StartRule.decide(0, volume, survey("-QQ")).action());
+    }
+
+    private static Sighting copy(int pod, long term, long index) {
+        List<ListedMember> voters = IntStream.range(0, 3)
+                .mapToObj(i -> new ListedMember(i + 1, ListedMember.NO_POD, true, true, "old" + i))
+                .toList();
+        return Sighting.waiting("p" + pod, new VolumeReport(9, pod + 1, "http://old:2380", term, index, voters));
+    }
+
+    private static String refusal(Kind kind, int self, Survey survey, String... lost) {
+        return RecoveryRule.refusal(new RecoveryRequest(kind, List.of(lost), false), self, true, survey);
     }
 
     private static ResizeRule.Action upgrade(String pods, boolean restartsPods) {
@@ -84,10 +138,13 @@ class RulesTest {
     }
 
     private static String recovery(int self, String pods, String... lost) {
-        return RecoveryRule.refusal(new RecoveryRequest(Kind.RECOVER, List.of(lost), false), self, true, survey(pods));
+        return refusal(Kind.RECOVER, self, survey(pods), lost);
     }
 
-    /** Voters, each newer than the last: Q has a quorum, m has none, - does not run, x has no address, ? is silent. */
+    /**
+     * Voters, each newer than the last: Q has a quorum, m has none, - does not run, e reports an empty volume, x has no
+     * address, ? is silent.
+     */
     private static Survey survey(String pods) {
         List<ListedMember> members = IntStream.range(0, pods.length())
                 .mapToObj(pod -> new ListedMember(pod + 1, pod, true, true))
@@ -97,6 +154,7 @@ class RulesTest {
                     case 'Q' -> new Sighting("p" + pod, State.QUORUM, 9, pod + 1, pod, members, "");
                     case 'm' -> new Sighting("p" + pod, State.NO_QUORUM, 9, pod + 1, pod, members, "");
                     case '-' -> Sighting.without("p" + pod, State.NO_MEMBER, "");
+                    case 'e' -> Sighting.waiting("p" + pod, VolumeReport.EMPTY);
                     case 'x' -> Sighting.without("p" + pod, State.NO_ADDRESS, "");
                     default -> Sighting.without("p" + pod, State.SILENT, "");
                 })

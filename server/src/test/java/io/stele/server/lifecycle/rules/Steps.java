@@ -20,6 +20,8 @@ final class Steps {
     static final String BESIDE_ANOTHER = "a cluster began beside one that lives";
     static final String STOPPED_NEEDED = "an upgrade stopped a member that the quorum needed";
     static final String HOOK_LIED = "the hook succeeded, but the pods are not the members";
+    static final String UNSEEN = "a recovery gave up data that it had not seen, and that the operator had not named";
+    static final String COPY_RAN = "a copy started with the member list of its original";
     static final String NO_RETURN = "no cluster serves in the end";
     static final String LEFT_OUT = "a pod never becomes a voter";
 
@@ -67,6 +69,7 @@ final class Steps {
                     && world.pods[pod].cluster >= 0
                     && world.pods[pod].memberId != cluster.memberIds[pod]
                     && (cluster.started >> pod & 1) != 0;
+            mayRefuse |= world.pods[pod].isUnreadable;
             boolean isOlder = serving[0] < world.pods[pod].cluster;
             require(cluster.memberIds[pod] == 0 || world.isReady(pod) || mayRefuse || isOlder, LEFT_OUT);
         }
@@ -80,15 +83,8 @@ final class Steps {
         if (self >= world.replicas() || pod.isRunning) {
             return false;
         }
-        Survey survey = world.survey(self, world.replicas());
-        Action action = StartRule.decide(self, world.volume(self), survey).action();
-        if (fault == OldFault.FILE_FORCES_UNCHECKED
-                && pod.request != null
-                && !pod.isRequestUrgent
-                && pod.cluster >= 0) {
-            action = Action.RECOVER;
-        }
-        switch (action) {
+        Survey survey = survey(world, self);
+        switch (action(world, self, survey)) {
             case WAIT, REFUSE -> {
                 return false;
             }
@@ -102,13 +98,51 @@ final class Steps {
                 pod.isPermitMeant = false;
             }
             case SET_ASIDE -> pod.erase();
-            case RESUME -> pod.isRunning = true;
+            case RESUME -> {
+                require(!pod.isCopy, COPY_RAN);
+                pod.isRunning = !pod.isUnreadable;
+            }
             case JOIN -> join(world, self, survey);
             case BOOTSTRAP -> bootstrap(world, self);
-            case RECOVER -> recover(world, self, writeCount);
+            case RECOVER, MOVE -> recover(world, self, writeCount);
             case RESTORE -> restore(world, self, writeCount);
         }
         return true;
+    }
+
+    Survey survey(World world, int self) {
+        Survey survey = world.survey(self, world.replicas());
+        return fault != OldFault.REFUSED_IS_EMPTY
+                ? survey
+                : new Survey(
+                        survey.pods().stream()
+                                .map(pod -> pod.state() == Sighting.State.NO_MEMBER
+                                        ? Sighting.waiting(pod.name(), VolumeReport.EMPTY)
+                                        : pod)
+                                .toList(),
+                        survey.replicas());
+    }
+
+    private Action action(World world, int self, Survey survey) {
+        Pod pod = world.pods[self];
+        if (fault == OldFault.FILE_FORCES_UNCHECKED
+                && pod.request != null
+                && !pod.isRequestUrgent
+                && pod.cluster >= 0) {
+            return Action.RECOVER;
+        }
+        if (pod.request == null && !survey.hasMember()) {
+            if (fault == OldFault.PERMIT_OUTLIVES_BOOTSTRAP && pod.hasPermit && pod.cluster < 0) {
+                return Action.BOOTSTRAP;
+            }
+            if (fault == OldFault.PAGES_ARE_NO_DATA && pod.isUnreadable) {
+                return Action.REPORT_EMPTY;
+            }
+            if (fault == OldFault.COPY_RESUMES && pod.isCopy) {
+                return Action.RESUME;
+            }
+        }
+        return StartRule.decide(self, world.volume(self), survey).action();
     }
 
     private static boolean report(World world, int self, int writeCount) {
@@ -126,14 +160,18 @@ final class Steps {
                 require(cluster < 0 || cluster >= job.olderClusterCount(), BESIDE_ANOTHER);
             }
             pod.invites = true;
-            pod.hasPermit = writeCount > 1;
-            pod.isPermitMeant = pod.hasPermit && job.isMeant();
+            pod.hasPermit = true;
+            pod.isPermitMeant = job.isMeant();
+            if (writeCount > 1) {
+                bootstrap(world, self);
+            }
         }
         return true;
     }
 
     private static void join(World world, int self, Survey survey) {
         Pod pod = world.pods[self];
+        pod.erase();
         pod.cluster = world.pods[survey.pods().indexOf(survey.quorum())].cluster;
         pod.memberId = survey.quorum().listedAt(self).id();
         pod.isRunning = true;
@@ -145,17 +183,19 @@ final class Steps {
             require(pod.isPermitMeant, UNMEANT);
             begin(world, self, false);
         }
+        pod.hasState = true;
         pod.isRunning = true;
     }
 
     private static void recover(World world, int self, int writeCount) {
         Pod pod = world.pods[self];
-        checkRequest(world, pod);
+        checkRequest(world, self);
+        pod.hasPermit = false;
         pod.invites = true;
         if (writeCount > 0) {
             pod.dropRequest();
         }
-        if (writeCount > 1) {
+        if (writeCount > 1 && !pod.isUnreadable) {
             if (pod.hasState) { // the server ignores the flag without a member list
                 begin(world, self, true);
             }
@@ -165,7 +205,7 @@ final class Steps {
 
     private static void restore(World world, int self, int writeCount) {
         Pod pod = world.pods[self];
-        checkRequest(world, pod);
+        checkRequest(world, self);
         pod.erase();
         if (writeCount > 0) {
             begin(world, self, false);
@@ -174,7 +214,8 @@ final class Steps {
         }
     }
 
-    private static void checkRequest(World world, Pod pod) {
+    private static void checkRequest(World world, int self) {
+        Pod pod = world.pods[self];
         require(pod.isRequestMeant, UNMEANT);
         for (int cluster = 0; cluster < world.clusters.size(); cluster++) {
             // A pod that the operator declared lost has been given a new volume, and has joined since.
@@ -182,6 +223,11 @@ final class Steps {
             boolean isDeclaredLost = pod.request.lostPods().stream()
                     .anyMatch(name -> world.pods[name.charAt(1) - '0'].cluster == serving);
             require(!world.isInDns(cluster) || isDeclaredLost, BESIDE_ANOTHER);
+        }
+        for (int other = 0; other < world.replicas(); other++) {
+            Pod owner = world.pods[other];
+            boolean isSeen = other == self || owner.isRunning || (owner.isCopy && pod.isCopy);
+            require(!owner.hasState || isSeen || pod.request.lostPods().contains(World.name(other)), UNSEEN);
         }
     }
 
@@ -198,6 +244,7 @@ final class Steps {
         cluster.started = 1 << self;
         pod.cluster = world.clusters.size();
         pod.memberId = cluster.memberIds[self];
+        pod.isCopy = false;
         pod.hasState = true;
         pod.isPermitMeant = false;
         world.clusters.add(cluster);
@@ -217,10 +264,14 @@ final class Steps {
         return true;
     }
 
-    private static boolean invite(World world, int self) {
+    private boolean invite(World world, int self) {
         Pod pod = world.pods[self];
         if (!pod.invites || !pod.hasState || !pod.isRunning) {
             return false;
+        }
+        if (pod.hasPermit && fault != OldFault.PERMIT_OUTLIVES_BOOTSTRAP) {
+            pod.hasPermit = false;
+            return true;
         }
         for (int other = 0; other < world.replicas(); other++) {
             if (other != self && (pod.invited >> other & 1) == 0) {
@@ -292,7 +343,7 @@ final class Steps {
                 || (fault == OldFault.FILE_FORCES_UNCHECKED && !pod.isRequestUrgent)) {
             return false;
         }
-        Survey survey = world.survey(self, world.replicas());
+        Survey survey = survey(world, self);
         if (RecoveryRule.refusal(pod.request, self, true, survey) == null) {
             if (pod.isRequestUrgent) {
                 world.restart(self);

@@ -1,6 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
 import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.VolumeState.Data;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -38,6 +39,13 @@ final class World {
 
         long memberId;
         boolean hasState;
+
+        /** Whether the superblock was deleted, and the pages are left. */
+        boolean isUnreadable;
+
+        /** Whether the volume is a copy from another roster, where its original's peers still run. */
+        boolean isCopy;
+
         boolean hasPermit;
         boolean invites;
         int invited;
@@ -53,6 +61,8 @@ final class World {
             cluster = -1;
             memberId = 0;
             hasState = false;
+            isUnreadable = false;
+            isCopy = false;
             hasPermit = false;
             isPermitMeant = false;
             invites = false;
@@ -201,6 +211,8 @@ final class World {
             boolean isVoter = pods[pod].cluster == cluster
                     && pods[pod].hasState
                     && isListed(pod)
+                    && !pods[pod].isUnreadable
+                    && !pods[pod].isCopy
                     && clusters.get(cluster).isVoter(pod);
             count += isVoter && test.test(pod) ? 1 : 0;
         }
@@ -253,8 +265,35 @@ final class World {
 
     VolumeState volume(int self) {
         Pod pod = pods[self];
-        long clusterId = pod.cluster < 0 ? 0 : clusters.get(pod.cluster).id;
-        return new VolumeState(pod.cluster >= 0, clusterId, pod.memberId, pod.hasPermit, pod.request);
+        return new VolumeState(data(pod), pod.hasPermit && pod.invites, pod.request);
+    }
+
+    private Data data(Pod pod) {
+        if (pod.cluster < 0 || pod.isUnreadable) {
+            return pod.cluster < 0 ? Data.NONE : Data.UNREADABLE;
+        }
+        Cluster cluster = clusters.get(pod.cluster);
+        VolumeReport misplaced = pod.isCopy
+                ? new VolumeReport(
+                        cluster.id,
+                        pod.memberId,
+                        "elsewhere",
+                        pod.cluster,
+                        0,
+                        members(cluster).stream().filter(ListedMember::isVoter).toList())
+                : null;
+        return new Data(true, cluster.id, pod.memberId, pod.hasState, misplaced);
+    }
+
+    private List<ListedMember> members(Cluster cluster) {
+        List<ListedMember> members = new ArrayList<>();
+        for (int i = 0; i < pods.length; i++) {
+            if (cluster.memberIds[i] != 0) {
+                members.add(new ListedMember(
+                        cluster.memberIds[i], i, cluster.isVoter(i), (cluster.started >> i & 1) != 0, name(i)));
+            }
+        }
+        return members;
     }
 
     Survey survey(int observer, int wantedReplicas) {
@@ -269,7 +308,7 @@ final class World {
         Pod pod = pods[number];
         State absence = null;
         if (number == observer && !pod.isRunning) {
-            absence = State.NO_MEMBER;
+            return Sighting.waiting(name(number), volume(number).report());
         } else if (number >= replicas() || pod.dns == Dns.NOWHERE) {
             absence = State.NO_ADDRESS;
         } else if (pod.dns == Dns.CLOSED_PORT) {
@@ -277,19 +316,13 @@ final class World {
         } else if (pod.dns == Dns.FOREIGN_MEMBER || pod.isFar != (observer != JOB && pods[observer].isFar)) {
             absence = State.SILENT;
         } else if (!pod.isRunning) {
-            absence = State.NO_MEMBER;
+            return Sighting.waiting(name(number), volume(number).report());
         }
         if (absence != null) {
             return Sighting.without(name(number), absence, "");
         }
         Cluster cluster = clusters.get(pod.cluster);
-        List<ListedMember> members = new ArrayList<>();
-        for (int i = 0; i < pods.length && pod.hasState; i++) {
-            if (cluster.memberIds[i] != 0) {
-                members.add(
-                        new ListedMember(cluster.memberIds[i], i, cluster.isVoter(i), (cluster.started >> i & 1) != 0));
-            }
-        }
+        List<ListedMember> members = pod.hasState ? members(cluster) : List.of();
         State state = pod.hasState && isLed(number) ? State.QUORUM : State.NO_QUORUM;
         return new Sighting(name(number), state, cluster.id, pod.memberId, 0, members, "");
     }
@@ -299,7 +332,8 @@ final class World {
         StringBuilder key = new StringBuilder(96);
         for (Pod pod : pods) {
             key.append(bits(pod.isRunning, pod.isFar, pod.isOutdated, pod.hasState, pod.hasPermit, pod.invites))
-                    .append(bits(pod.isRequestUrgent, pod.isPermitMeant, pod.isRequestMeant))
+                    .append(bits(
+                            pod.isRequestUrgent, pod.isPermitMeant, pod.isRequestMeant, pod.isUnreadable, pod.isCopy))
                     .append(pod.dns.name().charAt(0))
                     .append((char) pod.invited)
                     .append((char) (pod.cluster + 1))

@@ -1,0 +1,96 @@
+package io.stele.server.lifecycle;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.directory.WalDirectory;
+import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.VolumeReport;
+import io.stele.server.lifecycle.rules.VolumeState.Data;
+import io.stele.server.node.DirectoryVersions;
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.WalSalvage;
+import io.stele.transport.PrintableText;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads whose data a stopped member's directory holds. The stored member list binds a volume to its roster: it names
+ * the peers that the member would contact. A member without a readable list asks the pods of the present roster.
+ */
+final class StoredMember {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredMember.class);
+
+    private StoredMember() {}
+
+    /** {@code isHere} tests the member's peer URLs. Damage is left to the server; other failures are thrown. */
+    static Data read(Path directory, Path walDirectory, Roster roster, Predicate<List<String>> isHere) {
+        Data known = Data.UNREADABLE;
+        List<MemberRecord> members;
+        List<ListedMember> voters;
+        try (DiskFileStore files = DiskFileStore.openExisting(directory)) {
+            if (!Superblock.exists(files)) {
+                return known;
+            }
+            DirectoryVersions.check(files, FeatureLevel.CURRENT);
+            try (Superblock superblock = Superblock.open(files)) {
+                known = new Data(true, superblock.clusterId(), superblock.memberId(), false, null);
+            }
+            PageStoreContext context = new PageStoreContext();
+            if (!files.exists(context.fileName())) {
+                return known;
+            }
+            try (PageStore store = PageStore.open(files, context)) {
+                MemberTable table = MemberTable.in(store);
+                members = table.members();
+                voters = members.stream()
+                        .filter(member -> table.membership().isVoter(member.memberId()))
+                        .map(member -> new ListedMember(
+                                member.memberId(), ListedMember.NO_POD, true, true, PrintableText.of(member.name())))
+                        .toList();
+            }
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.CORRUPT) {
+                throw e;
+            }
+            LOG.warn("cannot read the member's identity and address: {}", e.getMessage());
+            return known;
+        }
+        long id = known.memberId();
+        MemberRecord own = members.stream()
+                .filter(member -> member.memberId() == id)
+                .findAny()
+                .orElse(null);
+        // A member that is joining, or was removed, is missing from its own list.
+        boolean belongs = own == null
+                ? members.isEmpty()
+                        || members.stream().anyMatch(member -> roster.podOf(member.peerUrls()) != ListedMember.NO_POD)
+                : isHere.test(own.peerUrls());
+        if (belongs) {
+            return new Data(true, known.clusterId(), id, !members.isEmpty(), null);
+        }
+        String url = own == null ? "an address of another roster" : PrintableText.of(String.join(",", own.peerUrls()));
+        WalSalvage log = examineLog(directory, walDirectory);
+        long lastIndex = log.lastIndex() == WalSalvage.UNKNOWN ? 0 : log.lastIndex();
+        return new Data(
+                true,
+                known.clusterId(),
+                id,
+                true,
+                new VolumeReport(known.clusterId(), id, url, log.lastTerm(), lastIndex, voters));
+    }
+
+    private static WalSalvage examineLog(Path directory, Path walDirectory) {
+        try (FileStore files = WalDirectory.attach(DiskFileStore.openExisting(directory), directory, walDirectory, 0)) {
+            return WalSalvage.examine(files);
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.stele.server.lifecycle.rules;
+
+import java.util.List;
+
+/**
+ * What a waiting pod says about its volume: it is {@link #EMPTY}, or it holds a member that has another address.
+ *
+ * @param peerUrl where the volume's own member list has the member
+ * @param lastTerm of the last entry in its log, as is the index
+ * @param voters of the volume's own member list
+ */
+public record VolumeReport(
+        long clusterId, long memberId, String peerUrl, long lastTerm, long lastIndex, List<ListedMember> voters) {
+    public static final VolumeReport EMPTY = new VolumeReport(0, 0, "", 0, 0, List.of());
+
+    public VolumeReport {
+        voters = List.copyOf(voters);
+    }
+
+    /** As Raft compares logs in an election. */
+    boolean isNewerThan(VolumeReport other) {
+        return lastTerm == other.lastTerm ? lastIndex > other.lastIndex : lastTerm > other.lastTerm;
+    }
+}
