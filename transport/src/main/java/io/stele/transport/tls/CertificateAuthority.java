@@ -1,53 +1,27 @@
 package io.stele.transport.tls;
 
-import io.netty.util.NetUtil;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.SecureRandom;
-import java.security.spec.ECGenParameterSpec;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.Date;
 import java.util.List;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x500.X500NameBuilder;
-import org.bouncycastle.asn1.x500.style.BCStyle;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.CRLReason;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.X509v2CRLBuilder;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.ContentSigner;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import java.util.stream.Stream;
 
 /**
  * Generates P-256 certificates as PEM files, for auto-TLS, local clusters and tests. Each certificate is valid for
- * servers and for clients. The CA's own key is never written. This is the only class that needs Bouncy Castle.
+ * servers and for clients. The CA's own key is never written.
  */
 public final class CertificateAuthority {
     private static final Duration VALIDITY = Duration.ofDays(3650);
-    /** Certificates are backdated by this much, for hosts whose clocks differ. */
-    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
-
-    private static final int SERIAL_BITS = 127;
 
     private final Path directory;
     private final String name;
-    private final KeyPair keys = newKeys();
+    private final KeyPair keys = CertificateSigner.newKeys();
 
     private CertificateAuthority(Path directory, String name) {
         this.directory = directory;
@@ -102,7 +76,7 @@ public final class CertificateAuthority {
     }
 
     public CertificateFiles issue(CertificateFiles files, String commonName, Instant notAfter, String... hosts) {
-        sign(files, commonName, newKeys(), notAfter, List.of(hosts));
+        sign(files, commonName, CertificateSigner.newKeys(), notAfter, List.of(hosts));
         return files;
     }
 
@@ -116,14 +90,12 @@ public final class CertificateAuthority {
     /** Writes {@code NAME.crl} with exactly these certificates, and returns its path. */
     public Path revoke(CertificateFiles... revoked) {
         Path file = directory.resolve(name + ".crl");
-        Date now = Date.from(Instant.now());
-        X509v2CRLBuilder builder = new X509v2CRLBuilder(subject(name), now);
-        for (CertificateFiles each : revoked) {
-            builder.addCRLEntry(Pem.certificates(each.certFile()).get(0).getSerialNumber(), now, CRLReason.unspecified);
-        }
+        List<BigInteger> serials = Stream.of(revoked)
+                .map(each -> Pem.certificates(each.certFile()).get(0).getSerialNumber())
+                .toList();
         try {
-            Pem.write(file, "X509 CRL", builder.build(signer()).getEncoded());
-        } catch (IOException | OperatorCreationException e) {
+            Pem.write(file, "X509 CRL", new CertificateSigner(name, keys).revocationList(serials));
+        } catch (IOException e) {
             throw new TlsException("cannot write " + file + ": " + e, e);
         }
         return file;
@@ -133,68 +105,18 @@ public final class CertificateAuthority {
     private void sign(
             CertificateFiles files, String commonName, KeyPair subjectKeys, Instant notAfter, List<String> hosts) {
         boolean isCa = files.keyFile() == null;
-        Instant notBefore = Collections.min(List.of(Instant.now(), notAfter)).minus(CLOCK_SKEW);
-        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                subject(name),
-                new BigInteger(SERIAL_BITS, new SecureRandom()),
-                Date.from(notBefore),
-                Date.from(notAfter),
-                subject(commonName),
-                subjectKeys.getPublic());
+        CertificateSigner.Use use = isCa ? CertificateSigner.Use.AUTHORITY : CertificateSigner.Use.SERVER_AND_CLIENT;
+        X509Certificate certificate = new CertificateSigner(name, keys)
+                .sign(use, commonName, hosts, subjectKeys.getPublic(), Instant.now(), notAfter);
         try {
-            JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
-            builder.addExtension(
-                    Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(subjectKeys.getPublic()));
-            builder.addExtension(
-                    Extension.authorityKeyIdentifier, false, ids.createAuthorityKeyIdentifier(keys.getPublic()));
-            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isCa));
-            builder.addExtension(
-                    Extension.keyUsage,
-                    true,
-                    new KeyUsage(isCa ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature));
-            if (!hosts.isEmpty()) {
-                GeneralName[] names =
-                        hosts.stream().map(CertificateAuthority::hostName).toArray(GeneralName[]::new);
-                builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
-            }
             PrivateFiles.createDirectories(directory);
             if (!isCa) {
-                KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
-                builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
                 Pem.write(
                         files.keyFile(), "PRIVATE KEY", subjectKeys.getPrivate().getEncoded());
             }
-            Pem.write(files.certFile(), "CERTIFICATE", builder.build(signer()).getEncoded());
-        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+            Pem.write(files.certFile(), "CERTIFICATE", certificate.getEncoded());
+        } catch (IOException | GeneralSecurityException e) {
             throw new TlsException("cannot write " + files.certFile() + ": " + e, e);
-        }
-    }
-
-    private ContentSigner signer() throws OperatorCreationException {
-        return new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate());
-    }
-
-    private static X500Name subject(String commonName) {
-        X500NameBuilder builder = new X500NameBuilder().addRDN(BCStyle.O, "stele");
-        return commonName.isEmpty()
-                ? builder.build()
-                : builder.addRDN(BCStyle.CN, commonName).build();
-    }
-
-    private static GeneralName hostName(String host) {
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-        return address == null
-                ? new GeneralName(GeneralName.dNSName, host)
-                : new GeneralName(GeneralName.iPAddress, NetUtil.bytesToIpAddress(address));
-    }
-
-    private static KeyPair newKeys() {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec("secp256r1"));
-            return generator.generateKeyPair();
-        } catch (GeneralSecurityException e) {
-            throw new TlsException("this JVM cannot generate P-256 keys: " + e.getMessage(), e);
         }
     }
 }

@@ -5,7 +5,12 @@ import io.stele.transport.tls.GeneralName.Kind;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +24,22 @@ import javax.naming.ldap.Rdn;
 /** The names and dates in a certificate. As in etcd, only subject alternative names identify a host, never the CN. */
 public final class Certificates {
     private Certificates() {}
+
+    public static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
+        if (!key.getAlgorithm().equals(publicKey.getAlgorithm())) {
+            return false;
+        }
+        if (key instanceof RSAKey own && publicKey instanceof RSAKey other) {
+            return own.getModulus().equals(other.getModulus());
+        }
+        Signature signature = Signature.getInstance(key instanceof ECKey ? "SHA256withECDSA" : "EdDSA");
+        signature.initSign(key);
+        signature.update(publicKey.getEncoded());
+        byte[] signed = signature.sign();
+        signature.initVerify(publicKey);
+        signature.update(publicKey.getEncoded());
+        return signature.verify(signed);
+    }
 
     /** The subject's most specific common name; empty if it has none. */
     public static String commonName(X509Certificate certificate) {

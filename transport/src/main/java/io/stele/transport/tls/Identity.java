@@ -5,11 +5,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.ECKey;
-import java.security.interfaces.RSAKey;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -28,7 +24,7 @@ final class Identity extends X509ExtendedKeyManager {
         chain = Pem.certificates(certFile);
         key = Pem.privateKey(keyFile);
         try {
-            if (!keyMatches(chain.get(0).getPublicKey())) {
+            if (!Certificates.isKeyPair(key, chain.get(0).getPublicKey())) {
                 throw new TlsException("the private key in " + keyFile + " does not match "
                         + Certificates.describe(chain.get(0)) + ", the first in " + certFile);
             }
@@ -42,22 +38,6 @@ final class Identity extends X509ExtendedKeyManager {
 
     List<X509Certificate> chain() {
         return chain;
-    }
-
-    private boolean keyMatches(PublicKey publicKey) throws GeneralSecurityException {
-        if (!key.getAlgorithm().equals(publicKey.getAlgorithm())) {
-            return false;
-        }
-        if (key instanceof RSAKey own && publicKey instanceof RSAKey other) {
-            return own.getModulus().equals(other.getModulus());
-        }
-        Signature signature = Signature.getInstance(key instanceof ECKey ? "SHA256withECDSA" : "EdDSA");
-        signature.initSign(key);
-        signature.update(publicKey.getEncoded());
-        byte[] signed = signature.sign();
-        signature.initVerify(publicKey);
-        signature.update(publicKey.getEncoded());
-        return signature.verify(signed);
     }
 
     @Override

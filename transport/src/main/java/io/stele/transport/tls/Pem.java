@@ -124,10 +124,15 @@ public final class Pem {
         return lists;
     }
 
+    /** One block. */
+    public static String text(String type, byte[] der) {
+        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+        return "-----BEGIN " + type + "-----\n" + body + "\n-----END " + type + "-----\n";
+    }
+
     /** Replaces a file, atomically and durably, by one block that only the owner can read. */
     static void write(Path file, String type, byte[] der) throws IOException {
-        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        String text = "-----BEGIN " + type + "-----\n" + body + "\n-----END " + type + "-----\n";
+        String text = text(type, der);
         Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), ".pem", null);
         try {
             Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
