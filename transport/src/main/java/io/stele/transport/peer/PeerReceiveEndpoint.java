@@ -120,6 +120,11 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
                 layer.onIdleRead();
                 break;
             }
+            if (PathProbe.isRequest(receivedView, received.position())) {
+                PathProbe.answer(receivedView, receiveDatagramChannel, source);
+                layer.onIdleRead();
+                continue;
+            }
             layer.onReceived();
             layer.filter().onRead(receivedView, received.position(), source, sink);
         }
