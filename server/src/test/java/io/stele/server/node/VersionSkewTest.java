@@ -129,7 +129,7 @@ final class VersionSkewTest {
         assertEquals(0, old.node.log().lastIndex());
 
         cluster.garbler = frame -> {};
-        assertStops("the feature level of the cluster is 3, but this release supports at most 1");
+        assertStops("the feature level of the cluster is " + NEW + ", but this release supports at most 1");
     }
 
     @Test
