@@ -22,6 +22,9 @@ public final class FeatureLevel {
     /** Peers with TLS authenticate every datagram. */
     public static final int AUTHENTICATED_DATAGRAMS = 3;
 
+    /** Every member knows its cluster's origin. Members that know it compare it at any level. */
+    public static final int CLUSTER_ORIGIN = 4;
+
     /** Learners that the leader promotes by itself, and replacing a member in one change. */
     public static final int AUTO_PROMOTION = 3;
 

@@ -145,6 +145,17 @@ public final class Superblock implements AutoCloseable {
         return content.clusterId;
     }
 
+    public ClusterOrigin origin() {
+        return content.origin;
+    }
+
+    /** Saves the cluster's origin durably. */
+    public void saveOrigin(ClusterOrigin origin) {
+        SuperblockContent next = noted.next();
+        next.origin = origin;
+        save(next);
+    }
+
     public long memberId() {
         return content.memberId;
     }
@@ -214,10 +225,22 @@ public final class Superblock implements AutoCloseable {
         save(next);
     }
 
+    /** Whether the member is fenced because its state differs from the majority's, rather than for damage. */
+    public boolean isStateDiverged() {
+        return isStateLost() && (content.flags & SuperblockContent.FLAG_DIVERGED) != 0;
+    }
+
+    /** Durably fences the member for that reason, until {@link #saveStateLost}. */
+    public void saveStateDiverged() {
+        SuperblockContent next = noted.next();
+        next.flags |= SuperblockContent.FLAG_STATE_LOST | SuperblockContent.FLAG_DIVERGED;
+        save(next);
+    }
+
     /** Saves durably whether the member is fenced. */
     public void saveStateLost(boolean lost) {
         SuperblockContent next = noted.next();
-        long others = next.flags & ~SuperblockContent.FLAG_STATE_LOST;
+        long others = next.flags & ~(SuperblockContent.FLAG_STATE_LOST | SuperblockContent.FLAG_DIVERGED);
         next.flags = lost ? others | SuperblockContent.FLAG_STATE_LOST : others;
         save(next);
     }

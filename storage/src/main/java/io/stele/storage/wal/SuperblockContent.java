@@ -21,6 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  | count | id     | inc. | boot | more  |        |
  *  +-------+--------+------+------+-- - --+--------+
  *  flags   1: the member is fenced and its state must be replaced
+ *          2: that state is readable, and differs from the majority's
+ *          bits 8 to 63: the ID of the cluster's origin
  *  inc.    incarnation number; jumps to the voting range after the first incarnation handshake
  *  peers   the highest incarnation number seen from each peer, and its boot ID
  *  floor   the last entry that the member may have acknowledged before losing log; 0 for none
@@ -29,11 +31,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>In version 1 there are 16 peers at most, and the checksum is at 508. Version 3 adds the feature level, a 32-bit
  * number at 1016. It is written only above level 1: the first release refuses version 3, and must be able to open a
  * level 1 directory. Later versions must keep the magic, version, copy number and checksum where they are.
+ *
+ * <p>The status of the {@link ClusterOrigin} is a 32-bit number at 1012, in versions 2 and 3. Releases without origins
+ * keep all flags and write zeros there, so a directory that one of them has used keeps its ID and becomes legacy.
  */
 final class SuperblockContent {
     static final int LENGTH = 1024;
     static final int PEERS_MAX = 31;
     static final long FLAG_STATE_LOST = 1;
+    static final long FLAG_DIVERGED = 2;
 
     private static final int VERSION_OF_LEVEL_1 = 2;
     private static final int VERSION = 3;
@@ -51,9 +57,11 @@ final class SuperblockContent {
     private static final int VOTE_FLOOR_TERM_OFFSET = 80;
     private static final int PEER_COUNT_OFFSET = 88;
     private static final int PEERS_OFFSET = 96;
+    private static final int ORIGIN_STATUS_OFFSET = 1012;
     private static final int FEATURE_LEVEL_OFFSET = 1016;
     private static final int CRC_OFFSET = 1020;
     private static final int CRC_OFFSET_OF_VERSION_1 = 508;
+    private static final int FLAG_BITS = Long.SIZE - ClusterOrigin.ID_BITS;
     private static final int PEER_FIELDS = 3;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
@@ -67,6 +75,7 @@ final class SuperblockContent {
     long voteFloorIndex;
     long voteFloorTerm;
     int featureLevel = 1;
+    ClusterOrigin origin = ClusterOrigin.UNDRAWN;
     private int peerCount;
     private long[] peers = new long[PEER_FIELDS * PEERS_MAX];
 
@@ -83,6 +92,7 @@ final class SuperblockContent {
         next.voteFloorIndex = voteFloorIndex;
         next.voteFloorTerm = voteFloorTerm;
         next.featureLevel = featureLevel;
+        next.origin = origin;
         next.peerCount = peerCount;
         next.peers = peers.clone();
         return next;
@@ -129,7 +139,8 @@ final class SuperblockContent {
         block.putLong(MEMBER_ID_OFFSET, memberId, ORDER);
         block.putLong(TERM_OFFSET, term, ORDER);
         block.putLong(VOTE_OFFSET, vote, ORDER);
-        block.putLong(FLAGS_OFFSET, flags, ORDER);
+        block.putLong(FLAGS_OFFSET, origin.id() << FLAG_BITS | flags, ORDER);
+        block.putInt(ORIGIN_STATUS_OFFSET, origin.status().code(), ORDER);
         block.putLong(INCARNATION_OFFSET, incarnation, ORDER);
         block.putLong(VOTE_FLOOR_INDEX_OFFSET, voteFloorIndex, ORDER);
         block.putLong(VOTE_FLOOR_TERM_OFFSET, voteFloorTerm, ORDER);
@@ -159,7 +170,13 @@ final class SuperblockContent {
         content.memberId = block.getLong(MEMBER_ID_OFFSET, ORDER);
         content.term = block.getLong(TERM_OFFSET, ORDER);
         content.vote = block.getLong(VOTE_OFFSET, ORDER);
-        content.flags = block.getLong(FLAGS_OFFSET, ORDER);
+        long flagsAndOrigin = block.getLong(FLAGS_OFFSET, ORDER);
+        content.flags = flagsAndOrigin & ((1 << FLAG_BITS) - 1);
+        content.origin = version == 1
+                ? ClusterOrigin.LEGACY
+                : new ClusterOrigin(
+                        flagsAndOrigin >>> FLAG_BITS,
+                        ClusterOrigin.Status.of(block.getInt(ORIGIN_STATUS_OFFSET, ORDER)));
         content.incarnation = block.getLong(INCARNATION_OFFSET, ORDER);
         content.voteFloorIndex = block.getLong(VOTE_FLOOR_INDEX_OFFSET, ORDER);
         content.voteFloorTerm = block.getLong(VOTE_FLOOR_TERM_OFFSET, ORDER);

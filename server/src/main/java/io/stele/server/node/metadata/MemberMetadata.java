@@ -1,6 +1,7 @@
 package io.stele.server.node.metadata;
 
 import io.stele.storage.file.FileStore;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.WalSalvage;
 
@@ -33,6 +34,17 @@ public final class MemberMetadata implements AutoCloseable {
 
     public long memberId() {
         return superblock.memberId();
+    }
+
+    public ClusterOrigin origin() {
+        return superblock.origin();
+    }
+
+    /** Does nothing if that is the origin already. */
+    public void saveOrigin(ClusterOrigin origin) {
+        if (!origin.equals(origin())) {
+            superblock.saveOrigin(origin);
+        }
     }
 
     // Term, vote and vote floor
@@ -88,6 +100,15 @@ public final class MemberMetadata implements AutoCloseable {
 
     public void fence() {
         superblock.saveStateLost(true);
+    }
+
+    /** Whether the fenced state differs from the majority's, and so may hold writes that no other member has. */
+    public boolean isDiverged() {
+        return superblock.isStateDiverged();
+    }
+
+    public void fenceDiverged() {
+        superblock.saveStateDiverged();
     }
 
     /** Call once a snapshot has durably replaced the state. */
