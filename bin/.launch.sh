@@ -73,11 +73,9 @@ stele_find_java() {
     [[ -e /proc/self/exe ]] || export LD_LIBRARY_PATH=${stele_java%/bin/java}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
     local key value
     stele_java_version=unknown
-    stele_java_has_compiler=true
     if [[ -r ${stele_java%/bin/java}/release ]]; then
         while IFS='=' read -r key value; do
             if [[ $key == JAVA_VERSION ]]; then stele_java_version=${value//\"/}; fi
-            if [[ $key == MODULES && $value != *jdk.compiler* ]]; then stele_java_has_compiler=false; fi
         done <"${stele_java%/bin/java}/release"
     fi
     if [[ $stele_java_version != unknown ]] && ((${stele_java_version%%[!0-9]*} < 17)); then
@@ -230,9 +228,6 @@ stele_launch() {
     stele_choose_locale
     stele_find_java
     stele_flags=("@$stele_root/config/jvm.flags")
-    if ! $stele_java_has_compiler; then # a JRE warns about a flag that names a module it lacks
-        mapfile -t stele_flags <<<"$(grep -E -v '^#|^$|=jdk\.compiler/' "$stele_root/config/jvm.flags")"
-    fi
     stele_flags+=(-Dio.netty.leakDetection.level=disabled)
     while [[ $# -gt 0 && $1 != -- ]]; do
         stele_flags+=("$1")

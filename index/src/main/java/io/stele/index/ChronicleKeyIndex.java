@@ -15,8 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * its keys, and when the largest map is full and has missed so often that other keys are probably in demand. There is
  * never more than one map.
  *
- * <p>Building the first map compiles classes at run time, so it takes about a second and needs the module {@code
- * jdk.compiler}. Where that is missing, or a map cannot be built, the index says so once and stays empty.
+ * <p>A small store gets no map. If a map cannot be built, the index says so once and stays empty.
  *
  * <p>The first map holds 131,072 keys and each later one four times as many. Lookups are bound by memory latency, so an
  * oversized, sparse map is slower.
@@ -50,12 +49,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
 
     public ChronicleKeyIndex(IndexContext context) {
         this.context = context.conclude();
-        if (ModuleLayer.boot().findModule("jdk.compiler").isEmpty()) {
-            hasEnded = true;
-            context.notices()
-                    .accept("key index disabled: it needs the module jdk.compiler, which this Java runtime lacks; "
-                            + "single-key reads use the B+tree and are slower; install a full JDK to enable it");
-        } else if (!context.buildInBackground()) {
+        if (!context.buildInBackground()) {
             startOver(context.firstCapacity());
         }
     }
@@ -63,6 +57,11 @@ public final class ChronicleKeyIndex implements KeyIndex {
     @Override
     public boolean get(DirectBuffer key, int offset, int length, KeyRecord into) {
         return count > 0 && length <= context.keyLengthMax() && map.getUsing(refer(key, offset, length), into) != null;
+    }
+
+    @Override
+    public boolean wantsOffers(long storeKeyCount) {
+        return map != null || next != null || storeKeyCount >= context.keysBeforeBuild();
     }
 
     @Override
@@ -179,7 +178,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
                 old.close();
             }
             return ChronicleMapFactory.create(entries, averageKeyLength, context.bytesMax());
-        } catch (RuntimeException | Error e) { // Chronicle reports a missing compiler as an AssertionError
+        } catch (RuntimeException | Error e) { // Chronicle reports some failures as an AssertionError
             context.notices()
                     .accept("key index disabled: cannot allocate a map for " + entries + " keys (" + e
                             + "); single-key reads use the B+tree and are slower");

@@ -21,6 +21,7 @@ final class ChronicleMapFactory {
         // on the class path either.
         System.setProperty("chronicle.analytics.disable", "true");
         System.setProperty("chronicle.announcer.disable", "true");
+        ChronicleClasses.define();
         long capacity = Math.min(entries, bytesMax / (averageKeyLength + ChronicleMarshalling.RECORD_LENGTH));
         while (true) {
             ChronicleMap<KeyRef, KeyRecord> map = newMap(capacity, averageKeyLength);

@@ -17,6 +17,7 @@ public final class IndexContext {
 
     private long bytesMax = BYTES_DEFAULT;
     private long readsBeforeBuild = 10_000;
+    private long keysBeforeBuild = 50_000;
     private int growthFactor = 4;
     private int keyLengthMax = 1024;
     private int averageKeyLength = 48;
@@ -38,6 +39,12 @@ public final class IndexContext {
     /** Reads after which the first map is built in the background: a node with few reads never pays for it. */
     public IndexContext readsBeforeBuild(long reads) {
         readsBeforeBuild = reads;
+        return this;
+    }
+
+    /** Keys that the store must have before reads count: the map saves too little on a smaller tree. */
+    public IndexContext keysBeforeBuild(long keys) {
+        keysBeforeBuild = keys;
         return this;
     }
 
@@ -79,6 +86,10 @@ public final class IndexContext {
 
     public long readsBeforeBuild() {
         return readsBeforeBuild;
+    }
+
+    public long keysBeforeBuild() {
+        return keysBeforeBuild;
     }
 
     public int growthFactor() {

@@ -13,6 +13,11 @@ public interface KeyIndex extends AutoCloseable {
     /** Fills {@code into} and returns true if the key is held. */
     boolean get(DirectBuffer key, int offset, int length, KeyRecord into);
 
+    /** Whether keys should be {@linkplain #offer offered} while the store has this many. */
+    default boolean wantsOffers(long storeKeyCount) {
+        return true;
+    }
+
     /** A read missed this key and found it in the page store. The index may hold it from now on. */
     void offer(DirectBuffer key, int offset, int length, KeyRecord record);
 

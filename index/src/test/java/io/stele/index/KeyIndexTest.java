@@ -153,6 +153,17 @@ class KeyIndexTest {
     }
 
     @Test
+    void shouldWantNoKeysOfASmallStoreUnlessItHasAMap() {
+        try (KeyIndex index = new ChronicleKeyIndex(
+                small().buildInBackground(true).readsBeforeBuild(10).keysBeforeBuild(500))) {
+            assertFalse(index.wantsOffers(499));
+            assertTrue(index.wantsOffers(500));
+            read(index, 0, 10, 32);
+            assertTrue(index.wantsOffers(499));
+        }
+    }
+
+    @Test
     void shouldStayEmptyWithANoticeWhenAMapCannotBeBuilt() {
         List<String> notices = new ArrayList<>();
         IndexContext context =

@@ -208,10 +208,6 @@ public final class EmbeddedStele implements AutoCloseable {
                 missing.add("--add-opens=java.base/" + name + "=ALL-UNNAMED");
             }
         }
-        ModuleLayer.boot()
-                .findModule("jdk.compiler")
-                .filter(compiler -> !compiler.isExported("com.sun.tools.javac.file", own))
-                .ifPresent(compiler -> missing.add("--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED"));
         if (!missing.isEmpty()) {
             throw new IllegalStateException("the embedded server needs the JVM flags " + String.join(" ", missing));
         }

@@ -175,7 +175,7 @@ public final class KeySpace {
             return true;
         }
         boolean found = findInTree(key, offset, length, into);
-        if (found) {
+        if (found && index.wantsOffers(keys.entryCount())) {
             index.offer(key, offset, length, into);
         }
         return found;

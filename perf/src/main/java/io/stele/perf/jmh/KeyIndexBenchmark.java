@@ -41,7 +41,7 @@ public class KeyIndexBenchmark {
     /** A prime: multiplying by it puts the keys in a scattered order. */
     private static final long STRIDE = 1_000_000_007;
 
-    @Param({"100000", "2000000"})
+    @Param({"1000", "50000", "100000", "2000000"})
     private long keyCount;
 
     /** As {@code --key-index-bytes}. */
