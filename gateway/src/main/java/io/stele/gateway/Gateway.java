@@ -30,6 +30,7 @@ import io.stele.gateway.service.PasswordHashing;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
 import io.stele.transport.LimitLog;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.frontend.FrontEndContext;
@@ -75,7 +76,7 @@ final class Gateway implements AutoCloseable {
         protected PartialBudget initialValue() {
             // Base64 in JSON takes four bytes for every three.
             int lengthMax = context.requestBytesMax() / 3 * 4 + MESSAGE_SLACK_BYTES;
-            MemoryBudget.Account account = context.link().memory().account(MemoryBudget.Use.PARTIAL_REQUESTS);
+            MemoryAccount account = context.link().memory().account(MemoryBudget.Use.PARTIAL_REQUESTS);
             return new PartialBudget(
                     account, account.shareBytes(), threads.executorCount(), lengthMax, limits, System::nanoTime);
         }

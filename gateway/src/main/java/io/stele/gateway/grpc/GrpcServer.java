@@ -40,7 +40,7 @@ public final class GrpcServer implements AutoCloseable {
 
     /** One connection's accounts in the memory budgets of its thread. */
     public record Budgets(
-            PartialRequests partial, UnreadResponses unread, HeaderBudget.Account headers, CallerGate gate) {}
+            PartialRequests partial, UnreadResponses unread, HeaderBudget.Holder headers, CallerGate gate) {}
 
     /**
      * What a connection's port serves.

@@ -13,14 +13,14 @@ final class RequestBuffer {
     private static final int GROWTH = 2;
 
     private final PartialRequests partial;
-    private final HeaderBudget.Account account;
+    private final HeaderBudget.Holder account;
     private final ByteBuf bytes;
     private int partialLength;
     private long partialCharge;
     private long backlogCharge;
 
     /** Starts with what remains of {@code data}. */
-    RequestBuffer(ByteBuf data, PartialRequests partial, HeaderBudget.Account account) {
+    RequestBuffer(ByteBuf data, PartialRequests partial, HeaderBudget.Holder account) {
         this.partial = partial;
         this.account = account;
         bytes = data.alloc().directBuffer(data.readableBytes()).writeBytes(data);

@@ -43,7 +43,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final int SOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
     /** One connection's accounts in the memory budgets. */
-    record Budgets(PartialRequests partial, UnreadResponses unread, HeaderBudget.Account heap, HeldInput held) {}
+    record Budgets(PartialRequests partial, UnreadResponses unread, HeaderBudget.Holder heap, HeldInput held) {}
 
     private final MethodTable methods;
     private final JsonRoutes routes;
@@ -52,7 +52,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final HostAndOriginFilter originFilter;
     private final PartialRequests reading;
     private final UnreadResponses.Reservation reservation;
-    private final HeaderBudget.Account heap;
+    private final HeaderBudget.Holder heap;
     private final HeldInput held;
     private final boolean onlyMetrics;
     /** Pipelined requests. Reading stops during a request, so this holds at most what one read brought. */

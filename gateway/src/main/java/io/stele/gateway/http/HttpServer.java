@@ -70,7 +70,7 @@ public final class HttpServer {
 
     private void serve(
             Channel channel, PartialRequests requests, UnreadResponses unread, ByteBuf received, boolean onlyMetrics) {
-        HeaderBudget.Account heap = headerBudget.get().of(channel);
+        HeaderBudget.Holder heap = headerBudget.get().of(channel);
         HeldInput held = new HeldInput(calls.get().gate(requests), requests);
         HttpHandler.Budgets budgets = new HttpHandler.Budgets(requests, unread, heap, held);
         MeteredHeaders headers = new MeteredHeaders(heap, LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
@@ -96,7 +96,7 @@ public final class HttpServer {
             UnreadResponses unread,
             CallerGate gate,
             boolean onlyMetrics) {
-        HeaderBudget.Account heap = headerBudget.get().of(stream.parent());
+        HeaderBudget.Holder heap = headerBudget.get().of(stream.parent());
         addHandlers(
                 stream,
                 requests,

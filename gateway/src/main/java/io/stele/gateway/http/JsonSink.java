@@ -80,7 +80,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     }
 
     /** Counts the decoded requests for as long as the call keeps them. */
-    void charge(HeaderBudget.Account heap, long decodedSize) {
+    void charge(HeaderBudget.Holder heap, long decodedSize) {
         if (keepsRequest) {
             long charge = heap.holdRequest(decodedSize);
             releaseCharge = () -> heap.release(charge);

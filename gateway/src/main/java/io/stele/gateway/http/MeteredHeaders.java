@@ -18,7 +18,7 @@ final class MeteredHeaders {
     /** In the codec's buffer, as parsed headers, and as a token. */
     private static final int COPY_COUNT = 3;
 
-    private final HeaderBudget.Account account;
+    private final HeaderBudget.Holder account;
     private final int lengthMax;
     private int longest;
     private int partialLength;
@@ -27,7 +27,7 @@ final class MeteredHeaders {
     /** What the codec has passed on during the current read; a pipelined head may follow it. */
     private int decodedLength;
 
-    MeteredHeaders(HeaderBudget.Account account, int lengthMax) {
+    MeteredHeaders(HeaderBudget.Holder account, int lengthMax) {
         this.account = account;
         this.lengthMax = lengthMax;
     }

@@ -10,6 +10,7 @@ import io.stele.transport.LimitLog;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalHandler;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.codec.Access;
 import io.stele.transport.codec.StatusReplyDecoder;
@@ -19,15 +20,13 @@ import java.util.function.Consumer;
 
 /** One gateway thread's access to the node: a shared connection, a request writer and a reply reader. */
 public final class NodeCalls {
-    /** Waiting requests may take this many shares of the memory budget. */
-    private static final int WAITING_SHARES = 2;
 
     private final FrontEndContext context;
     private final EventLoop eventLoop;
     private final NodeConnection connection;
     private final RevisionBudget revisions;
     private final LimitLog limits;
-    private final WaitingBudget waiting;
+    private final MemoryAccount waiting;
     private final RequestWriter writer = new RequestWriter();
     private final ReplyReader reader;
 
@@ -37,9 +36,7 @@ public final class NodeCalls {
         this.eventLoop = eventLoop;
         this.revisions = revisions;
         this.limits = limits;
-        MemoryBudget.Account account = context.link().memory().account(MemoryBudget.Use.WAITING_REQUESTS);
-        waiting =
-                new WaitingBudget(account, WAITING_SHARES * Math.max(account.shareBytes(), context.requestBytesMax()));
+        waiting = context.link().memory().account(MemoryBudget.Use.WAITING_REQUESTS);
         connection = new NodeConnection(context.link(), eventLoop, waiting, limits);
         reader = new ReplyReader(context.clusterId(), context.memberId());
     }

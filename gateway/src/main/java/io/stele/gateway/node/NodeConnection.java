@@ -18,6 +18,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalConnection;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.client.LocalLink;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.ReplyPace;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.codec.CancelRequestEncoder;
@@ -41,7 +42,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * An in-memory connection to the node, which matches replies to requests by correlation ID. Not thread-safe.
  *
- * <p>While the node's queue is full, requests wait here in order, up to the {@link WaitingBudget}.
+ * <p>While the node's queue is full, requests wait here in order, as far as their memory account allows.
  */
 public final class NodeConnection implements LocalHandler {
     private static final System.Logger LOG = System.getLogger(NodeConnection.class.getName());
@@ -73,7 +74,7 @@ public final class NodeConnection implements LocalHandler {
     private final LocalLink link;
     private final LocalHandler pushes;
     private final EventLoop eventLoop;
-    private final WaitingBudget budget;
+    private final MemoryAccount budget;
     private final LimitLog limits;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -107,12 +108,12 @@ public final class NodeConnection implements LocalHandler {
         }
     }
 
-    NodeConnection(LocalLink link, EventLoop eventLoop, WaitingBudget budget, LimitLog limits) {
+    NodeConnection(LocalLink link, EventLoop eventLoop, MemoryAccount budget, LimitLog limits) {
         this(link, eventLoop, budget, limits, NO_PUSHES);
     }
 
     /** {@code pushes} receives unsolicited messages, such as watch events, and is told when the connection closes. */
-    NodeConnection(LocalLink link, EventLoop eventLoop, WaitingBudget budget, LimitLog limits, LocalHandler pushes) {
+    NodeConnection(LocalLink link, EventLoop eventLoop, MemoryAccount budget, LimitLog limits, LocalHandler pushes) {
         this.limits = limits;
         this.pushes = pushes;
         this.link = link;
@@ -192,7 +193,7 @@ public final class NodeConnection implements LocalHandler {
 
     private boolean hold(Caller caller, DirectBuffer head, int headLength, DirectBuffer tail) {
         int length = headLength + tail.capacity();
-        if (!budget.hold(length + caller.token().length())) {
+        if (!budget.tryAdd(length + caller.token().length())) {
             return false;
         }
         ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
@@ -281,7 +282,7 @@ public final class NodeConnection implements LocalHandler {
         Waiting first = waiting.poll();
         int length = first.bytes.readableBytes() + first.caller.token().length();
         first.bytes.release();
-        budget.release(length);
+        budget.add(-length);
     }
 
     @Override

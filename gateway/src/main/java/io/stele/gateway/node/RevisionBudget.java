@@ -1,7 +1,7 @@
 package io.stele.gateway.node;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.stele.transport.client.MemoryBudget;
+import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class RevisionBudget {
     /** Stalled responses keep their memory until the total exceeds this many budgets. */
     static final int STALLED_FACTOR = 3;
 
-    private final MemoryBudget.Account account;
+    private final MemoryAccount account;
     private final long bytesMax;
     /** No assembly starts while those behind the oldest hold more than this. */
     private final long waitingBytesMax;
@@ -204,7 +204,7 @@ public final class RevisionBudget {
         }
     }
 
-    public RevisionBudget(MemoryBudget.Account account, long bytesMax) {
+    public RevisionBudget(MemoryAccount account, long bytesMax) {
         this.account = account;
         this.bytesMax = bytesMax;
         waitingBytesMax = bytesMax + bytesMax / 2;

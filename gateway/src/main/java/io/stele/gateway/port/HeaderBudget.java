@@ -2,6 +2,7 @@ package io.stele.gateway.port;
 
 import io.netty.channel.Channel;
 import io.stele.transport.client.ConnectionSlot;
+import io.stele.transport.client.MemoryAccount;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,28 +13,27 @@ import java.util.Map;
  * they keep. Beyond the budget the connection that holds the most is closed, unauthenticated ones before all others.
  */
 public final class HeaderBudget {
-    private static final Comparator<Account> CLOSING_ORDER = Comparator.<Account, Boolean>comparing(
+    private static final Comparator<Holder> CLOSING_ORDER = Comparator.<Holder, Boolean>comparing(
                     one -> one.held > 0 && ConnectionSlot.isUnauthenticated(one.channel))
             .thenComparingLong(one -> one.held);
 
-    private final long bytesMax;
-    private final Map<Channel, Account> accounts = new HashMap<>();
-    private long bytes;
+    private final MemoryAccount account;
+    private final Map<Channel, Holder> holders = new HashMap<>();
 
     /** What one connection holds. After the connection has closed, nothing is counted. */
-    public final class Account {
+    public final class Holder {
         private final Channel channel;
         private long held;
         private boolean isClosed;
 
-        private Account(Channel channel) {
+        private Holder(Channel channel) {
             this.channel = channel;
         }
 
         public void hold(long length) {
             add(length);
-            while (bytes > bytesMax) {
-                Account largest = Collections.max(accounts.values(), CLOSING_ORDER);
+            while (account.isOverdrawn()) {
+                Holder largest = Collections.max(holders.values(), CLOSING_ORDER);
                 largest.end();
                 // Bypasses the pipeline, where gRPC would wait for the calls to finish.
                 largest.channel.unsafe().close(largest.channel.voidPromise());
@@ -42,7 +42,7 @@ public final class HeaderBudget {
 
         /** Holds a decoded request, and returns what to release. The longest request fits into any budget. */
         public long holdRequest(long decodedBytes) {
-            long counted = Math.min(decodedBytes, bytesMax / 2);
+            long counted = Math.min(decodedBytes, account.limitBytes() / 2);
             hold(counted);
             return counted;
         }
@@ -54,29 +54,29 @@ public final class HeaderBudget {
         private void add(long length) {
             if (!isClosed) {
                 held += length;
-                bytes += length;
+                account.add(length);
             }
         }
 
         private void end() {
             release(held);
             isClosed = true;
-            accounts.remove(channel);
+            holders.remove(channel);
         }
     }
 
     public HeaderBudget(long bytesMax) {
-        this.bytesMax = bytesMax;
+        account = new MemoryAccount(bytesMax);
     }
 
-    public Account of(Channel channel) {
-        Account known = accounts.get(channel);
+    public Holder of(Channel channel) {
+        Holder known = holders.get(channel);
         if (known != null) {
             return known;
         }
-        Account account = new Account(channel);
-        accounts.put(channel, account);
-        var unused = channel.closeFuture().addListener(closed -> account.end());
-        return account;
+        Holder holder = new Holder(channel);
+        holders.put(channel, holder);
+        var unused = channel.closeFuture().addListener(closed -> holder.end());
+        return holder;
     }
 }

@@ -5,7 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.stele.transport.Limit;
 import io.stele.transport.LimitLog;
-import io.stele.transport.client.MemoryBudget;
+import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,7 +37,7 @@ public final class PartialBudget {
     static final long STALL_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final MemoryBudget.Account account;
+    private final MemoryAccount account;
     private final LimitLog limits;
     private final long memberBytesMax;
     private final long bytesMax;
@@ -55,7 +55,7 @@ public final class PartialBudget {
 
     /** {@code requestBytesMax}: the longest request; {@code clockNs}: a monotonic clock. */
     public PartialBudget(
-            MemoryBudget.Account account,
+            MemoryAccount account,
             long memberBytesMax,
             int threadCount,
             long requestBytesMax,

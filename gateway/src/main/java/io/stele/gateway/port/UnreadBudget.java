@@ -3,7 +3,7 @@ package io.stele.gateway.port;
 import io.netty.channel.Channel;
 import io.stele.transport.Limit;
 import io.stele.transport.LimitLog;
-import io.stele.transport.client.MemoryBudget;
+import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,7 +37,7 @@ public final class UnreadBudget {
 
     private static final long SWEEP_INTERVAL_SECONDS = 1;
 
-    private final MemoryBudget.Account account;
+    private final MemoryAccount account;
     private final long bytesMax;
     private final LimitLog limits;
     private final LinkedHashSet<UnreadResponses> connections = new LinkedHashSet<>();
@@ -47,7 +47,7 @@ public final class UnreadBudget {
 
     private Future<?> sweeping;
 
-    public UnreadBudget(MemoryBudget.Account account, long bytesMax, LimitLog limits) {
+    public UnreadBudget(MemoryAccount account, long bytesMax, LimitLog limits) {
         this.account = account;
         this.bytesMax = bytesMax;
         this.limits = limits;

@@ -13,6 +13,7 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -48,7 +49,7 @@ class NodeConnectionTest extends PlayedMember {
     };
 
     private final NodeConnection connection =
-            new NodeConnection(link, thread, new WaitingBudget(Budgets.account(), 64 << 20), Budgets.unlogged());
+            new NodeConnection(link, thread, new MemoryAccount(64 << 20), Budgets.unlogged());
     private final List<String> results = new CopyOnWriteArrayList<>();
     /** The connection ID and correlation ID of each request. */
     private final List<long[]> requests = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.stele.gateway.port;
 
 import io.stele.transport.LimitLog;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import java.util.function.LongSupplier;
 
@@ -8,7 +9,7 @@ import java.util.function.LongSupplier;
 public final class Budgets {
     private Budgets() {}
 
-    public static MemoryBudget.Account account() {
+    public static MemoryAccount account() {
         return new MemoryBudget(MemoryBudget.FULL_BYTES).account(MemoryBudget.Use.UNREAD_RESPONSES);
     }
 

@@ -22,11 +22,11 @@ final class HeaderBudgetTest {
 
     @Test
     void shouldFreeWhatEndedCallsAndClosedConnectionsHeld() {
-        HeaderBudget.Account orphan = budget.of(first);
+        HeaderBudget.Holder orphan = budget.of(first);
         orphan.hold(35_000);
         first.close().syncUninterruptibly();
         orphan.release(35_000);
-        HeaderBudget.Account account = budget.of(second);
+        HeaderBudget.Holder account = budget.of(second);
         for (int i = 0; i < 10; i++) {
             account.hold(35_000);
             account.release(35_000);

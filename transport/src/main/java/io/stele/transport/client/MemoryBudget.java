@@ -1,7 +1,6 @@
 package io.stele.transport.client;
 
 import java.util.EnumMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Divides a member's direct memory among everything that clients can make grow. Thread-safe.
@@ -10,10 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
  *   | fixed buffers | a share for each use ...                        | reserve |
  * </pre>
  *
- * <p>A use that has filled its share makes its clients wait. Some memory cannot wait, such as the rest of a request
- * that is half read or the reply to a write, so a use may go beyond its share into the reserve, which all uses have in
- * common. When that is gone too, the uses beyond their shares are {@linkplain Account#isOverdrawn overdrawn}, and
- * refuse or end requests. No size depends on the number of threads.
+ * <p>A use may go beyond its share into the reserve, which all uses have in common. Once it has borrowed half of that,
+ * it is {@linkplain MemoryAccount#isFull full} and makes its clients wait. Some memory cannot wait, such as the rest of
+ * a request that is half read. When the whole reserve is gone, the uses beyond their shares are
+ * {@linkplain MemoryAccount#isOverdrawn overdrawn}, and refuse or end requests. No size depends on the number of
+ * threads.
  */
 public final class MemoryBudget {
     private static final long MIB = 1024 * 1024;
@@ -24,8 +24,8 @@ public final class MemoryBudget {
     /** Set aside for each gateway thread, for the unused part of its buffer pool. */
     public static final long THREAD_BYTES = 4 * MIB;
 
-    /** The native link's partial requests (one share), unsent replies (two) and shared watch events (one). */
-    private static final int LINK_SHARES = 4;
+    /** The native link's partial requests, its replies to idle connections, and shared watch events. */
+    private static final int LINK_SHARES = 3;
 
     private static final int SHARE_COUNT = Use.values().length + LINK_SHARES;
     private static final long SHARE_BYTES_MAX = 64 * MIB;
@@ -42,47 +42,18 @@ public final class MemoryBudget {
     /** The uses that may draw on the reserve. */
     public enum Use {
         UNREAD_RESPONSES,
+        UNSENT_REPLIES,
         PARTIAL_REQUESTS,
         WAITING_REQUESTS,
         WATCH_REVISIONS,
         SORTED_ROWS
     }
 
-    /** The memory of one use, over all threads. */
-    public final class Account {
-        private final AtomicLong bytes = new AtomicLong();
-
-        /** Adds bytes, or with a negative number returns them. Returns the new total. */
-        public long add(long length) {
-            return bytes.addAndGet(length);
-        }
-
-        public long bytes() {
-            return bytes.get();
-        }
-
-        public long shareBytes() {
-            return shareBytes;
-        }
-
-        /** Whether this use is beyond its share, and the reserve is used up. */
-        public boolean isOverdrawn() {
-            if (bytes() <= shareBytes) {
-                return false;
-            }
-            long drawnBytes = 0;
-            for (Account account : accounts.values()) {
-                drawnBytes += Math.max(0, account.bytes() - shareBytes);
-            }
-            return drawnBytes > reserveBytes;
-        }
-    }
-
     private final long directBytes;
     private final long shareBytes;
     private final long reserveBytes;
     private final long revisionBytesMax;
-    private final EnumMap<Use, Account> accounts = new EnumMap<>(Use.class);
+    private final EnumMap<Use, MemoryAccount> accounts = new EnumMap<>(Use.class);
 
     /** {@code directBytes}: the JVM's limit. */
     public MemoryBudget(long directBytes) {
@@ -96,11 +67,11 @@ public final class MemoryBudget {
         shareBytes = Math.min(SHARE_BYTES_MAX, (dividedBytes - revisionBytesMax) / SHARE_COUNT);
         reserveBytes = dividedBytes - SHARE_COUNT * shareBytes;
         for (Use use : Use.values()) {
-            accounts.put(use, new Account());
+            accounts.put(use, new MemoryAccount(shareBytes, shareBytes + reserveBytes / 2, this::isReserveUsedUp));
         }
     }
 
-    public Account account(Use use) {
+    public MemoryAccount account(Use use) {
         return accounts.get(use);
     }
 
@@ -128,5 +99,13 @@ public final class MemoryBudget {
     public int gatewayThreadCount(int coreCount) {
         long count = Math.min(coreCount / CORES_PER_THREAD, directBytes / BYTES_PER_THREAD_MIN);
         return (int) Math.max(1, Math.min(THREADS_MAX, count));
+    }
+
+    private boolean isReserveUsedUp() {
+        long drawnBytes = 0;
+        for (MemoryAccount account : accounts.values()) {
+            drawnBytes += Math.max(0, account.bytes() - shareBytes);
+        }
+        return drawnBytes > reserveBytes;
     }
 }

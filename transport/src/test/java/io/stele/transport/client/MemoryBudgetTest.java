@@ -71,7 +71,7 @@ final class MemoryBudgetTest {
             MemoryBudget budget = new MemoryBudget((200 + random.nextInt(2000)) * MIB);
             long total = 0;
             for (int step = 0; step < 3000; step++) {
-                MemoryBudget.Account account = budget.account(uses.get(random.nextInt(uses.size())));
+                MemoryAccount account = budget.account(uses.get(random.nextInt(uses.size())));
                 long length =
                         random.nextInt(4) == 0 ? -random.nextLong(account.bytes() / 50 + 1) : random.nextLong(8 * MIB);
                 account.add(length);
@@ -81,7 +81,7 @@ final class MemoryBudgetTest {
                 } else {
                     total += length;
                 }
-                assertTrue(total + 4 * budget.shareBytes() <= budget.limitsBytes(), "seed " + seed);
+                assertTrue(total + 3 * budget.shareBytes() <= budget.limitsBytes(), "seed " + seed);
             }
         }
     }

@@ -188,6 +188,11 @@ public final class Envelope {
         return buffer != null;
     }
 
+    /** Whether it may be kept beyond the call that submitted it. */
+    public boolean isRetained() {
+        return isOpen() && ownsBuffer;
+    }
+
     /** The row of the request table; null if there is none. */
     public RequestType type() {
         return type;

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
 import io.stele.storage.page.io.Fetch;
+import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -19,7 +20,7 @@ final class ColdReads {
 
     private final Set<Read> parked = new LinkedHashSet<>();
     private final ArrayDeque<Read> ready = new ArrayDeque<>();
-    private int bytes;
+    private final MemoryAccount account = new MemoryAccount(BYTES_MAX);
 
     /** A read and its rounds of disk reads. */
     final class Read {
@@ -45,11 +46,7 @@ final class ColdReads {
 
     /** False if the memory for parked reads is used up. */
     boolean park(Read read) {
-        if (bytes >= BYTES_MAX) {
-            return false;
-        }
-        bytes += read.request.retain().footprint();
-        return parked.add(read);
+        return account.tryAdd(read.request.retain().footprint()) && parked.add(read);
     }
 
     /** Removes a read whose blocks have arrived; null if there is none. */
@@ -81,7 +78,7 @@ final class ColdReads {
 
     private boolean unpark(Read read) {
         boolean wasParked = parked.remove(read);
-        bytes -= wasParked ? read.request.footprint() : 0;
+        account.add(wasParked ? -read.request.footprint() : 0);
         return wasParked;
     }
 }

@@ -13,12 +13,12 @@ import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.AuthReplyDecoder;
 import io.stele.transport.codec.CompactReplyDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
-import java.util.ArrayDeque;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,18 +32,26 @@ final class DelayedReplies {
     private static final int REVISION_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.revisionEncodingOffset();
 
+    /** Heap bytes of all delayed replies. Beyond it, a client gets the timeout at once. */
+    private static final int BYTES_MAX = 64 * 1024 * 1024;
+
+    /** Heap bytes of a forwarded request, of which only the head is kept. */
+    private static final int HEAD_BYTES = 512;
+
     private record Held(Envelope request, Predicate<MachineView> isDue, DirectBuffer reply) {}
 
     private record Outline(Envelope request, DirectBuffer frame, HistoryHold history, long deadlineNs) {}
 
     private final LongReplies longReplies;
-    private final ArrayDeque<Outline> outlines = new ArrayDeque<>();
+    private final MemoryAccount account = new MemoryAccount(BYTES_MAX);
+    private final RequestQueue<Outline> outlines =
+            new RequestQueue<>(account, Outline::request, outline -> HEAD_BYTES + outline.frame.capacity());
     private final StateView state;
     private final Responder responder;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final CompactRequestDecoder compact = new CompactRequestDecoder();
-    private final ArrayDeque<Held> compactions = new ArrayDeque<>();
-    private final ArrayDeque<Held> authChanges = new ArrayDeque<>();
+    private final RequestQueue<Held> compactions = new RequestQueue<>(account, Held::request);
+    private final RequestQueue<Held> authChanges = new RequestQueue<>(account, Held::request);
 
     DelayedReplies(StateView state, Responder responder, LongReplies longReplies) {
         this.longReplies = longReplies;
@@ -70,12 +78,15 @@ final class DelayedReplies {
         outline.putBytes(0, frame, offset, length);
         ReplySplitter.outline(outline, 0, false);
         request.enter(Stage.APPLY, nowNs);
-        outlines.add(new Outline(request, outline, history, nowNs + Envelope.TIMEOUT_NS));
+        if (!outlines.offer(new Outline(request, outline, history, nowNs + Envelope.TIMEOUT_NS))) {
+            history.release();
+            responder.fail(request, ApiError.TIMEOUT);
+        }
     }
 
     private int expandDue(long nowNs) {
         int workCount = 0;
-        for (int i = outlines.size(); i > 0; i--) {
+        for (int i = outlines.count(); i > 0; i--) {
             Outline next = outlines.poll();
             long revision = next.frame.getLong(REVISION_OFFSET, PutReplyDecoder.BYTE_ORDER);
             boolean isDue = !state.isFenced() && state.machine().revision() >= revision;
@@ -128,8 +139,10 @@ final class DelayedReplies {
         byte[] copy = new byte[length];
         reply.getBytes(offset, copy);
         request.enter(Stage.APPLY, nowNs);
-        (request.type() == RequestType.COMPACT ? compactions : authChanges)
-                .add(new Held(request, isDue, new UnsafeBuffer(copy)));
+        RequestQueue<Held> queue = request.type() == RequestType.COMPACT ? compactions : authChanges;
+        if (!queue.offer(new Held(request, isDue, new UnsafeBuffer(copy)))) {
+            responder.fail(request, ApiError.TIMEOUT);
+        }
         return true;
     }
 
@@ -149,13 +162,13 @@ final class DelayedReplies {
 
     int doWork(long nowNs) {
         int workCount = sendDue(compactions) + sendDue(authChanges) + expandDue(nowNs);
-        for (; !authChanges.isEmpty() && authChanges.peek().request.isExpired(nowNs); workCount++) {
+        for (; authChanges.hasExpired(nowNs); workCount++) {
             responder.fail(authChanges.poll().request, ApiError.TIMEOUT);
         }
         return workCount;
     }
 
-    private int sendDue(ArrayDeque<Held> held) {
+    private int sendDue(RequestQueue<Held> held) {
         int workCount = 0;
         for (; !held.isEmpty() && held.peek().isDue.test(state.machine()); workCount++) {
             Held due = held.poll();

@@ -17,7 +17,7 @@ import io.stele.server.node.usage.Contention;
 import io.stele.server.node.usage.Share;
 import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
-import java.util.ArrayDeque;
+import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -49,7 +49,7 @@ final class FairShare implements ReplyMeter {
 
     private static final long REST_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private record Backlog(Account account, ArrayDeque<Envelope> requests) {}
+    private record Backlog(Account account, RequestQueue<Envelope> requests) {}
 
     private final Accounts accounts;
     private final Billing billing;
@@ -58,10 +58,10 @@ final class FairShare implements ReplyMeter {
     private final Supplier<UserLimits> limits;
     private final Consumer<Envelope> release;
     private final ArrayList<Backlog> backlogs = new ArrayList<>();
+    private final MemoryAccount memory = new MemoryAccount(BYTES_MAX);
     private long cycle;
     private long latencyNs = LATENCY_NS_MIN;
     private long wakeNs;
-    private int bytes;
 
     /** {@code release} takes over a request that has waited. */
     FairShare(
@@ -148,23 +148,16 @@ final class FairShare implements ReplyMeter {
     private void enqueue(Backlog existing, Envelope request) {
         Backlog backlog = existing;
         if (backlog == null) {
-            backlog = new Backlog(request.account(), new ArrayDeque<>());
+            backlog = new Backlog(request.account(), RequestQueue.of(memory));
             backlogs.add(backlog);
-        } else if (backlog.requests.size() >= QUEUED_MAX) {
+        } else if (backlog.requests.count() >= QUEUED_MAX) {
             responder.refuse(request, Limit.USER_QUEUE);
             return;
         }
         backlog.requests.add(request.retain());
-        bytes += request.footprint();
-        while (bytes > BYTES_MAX && !backlog.requests.isEmpty()) {
-            start(poll(backlog));
+        while (memory.isFull() && !backlog.requests.isEmpty()) {
+            start(backlog.requests.poll());
         }
-    }
-
-    private Envelope poll(Backlog backlog) {
-        Envelope request = backlog.requests.poll();
-        bytes -= request.footprint();
-        return request;
     }
 
     private void start(Envelope request) {
@@ -181,10 +174,10 @@ final class FairShare implements ReplyMeter {
         for (int i = backlogs.size() - 1; i >= 0; i--) {
             Backlog backlog = backlogs.get(i);
             for (int count = 0; count < RELEASED_PER_CYCLE_MAX && !backlog.requests.isEmpty(); count++, workCount++) {
-                if (backlog.requests.peek().isExpired(nowNs)) {
-                    responder.fail(poll(backlog), ApiError.TIMEOUT);
+                if (backlog.requests.hasExpired(nowNs)) {
+                    responder.fail(backlog.requests.poll(), ApiError.TIMEOUT);
                 } else if (hasCapacity(backlog.account.share()) && nodeHasCapacity.getAsBoolean()) {
-                    start(poll(backlog));
+                    start(backlog.requests.poll());
                 } else {
                     break;
                 }
@@ -199,9 +192,8 @@ final class FairShare implements ReplyMeter {
     /** Removes a request that its client has cancelled; null if it does not wait here. */
     Envelope remove(long connectionId, long correlationId) {
         for (Backlog backlog : backlogs) {
-            Envelope found = Envelopes.remove(backlog.requests, connectionId, correlationId);
+            Envelope found = backlog.requests.remove(connectionId, correlationId);
             if (found != null) {
-                bytes -= found.footprint();
                 return found;
             }
         }

@@ -7,7 +7,7 @@ import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.member.Peers;
 import io.stele.transport.ApiError;
-import java.util.ArrayDeque;
+import io.stele.transport.client.MemoryAccount;
 import java.util.function.Consumer;
 
 /**
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * <p>During a leadership transfer a full queue causes back pressure instead of refusals.
  */
 final class HeldRequests {
-    /** Heap bytes of the held requests. */
+    /** Heap bytes of the held requests, not counting the last one added. */
     static final int BYTES_MAX = 16 * 1024 * 1024;
 
     private final RaftStatus raft;
@@ -34,8 +34,7 @@ final class HeldRequests {
     private final Responder responder;
     private final Consumer<Envelope> resubmit;
     private final LeaderlessErrors leaderless;
-    private final ArrayDeque<Envelope> held = new ArrayDeque<>();
-    private int bytes;
+    private final RequestQueue<Envelope> held = RequestQueue.of(new MemoryAccount(BYTES_MAX));
     private boolean isBackPressured;
     private boolean mayHoldForwarded;
 
@@ -54,7 +53,7 @@ final class HeldRequests {
 
     /** Holds the request, or fails it with {@code ifFull}. */
     void hold(Envelope request, ApiError ifFull, long nowNs) {
-        boolean fits = request == retried || held.isEmpty() || bytes + request.footprint() <= BYTES_MAX;
+        boolean fits = request == retried || !held.isFull();
         if (!fits && !raft.isTransferring()) {
             responder.fail(request, ifFull);
         } else {
@@ -70,9 +69,7 @@ final class HeldRequests {
 
     /** Removes a request that its client has cancelled; null if it is not here. */
     Envelope remove(long connectionId, long correlationId) {
-        Envelope found = Envelopes.remove(held, connectionId, correlationId);
-        bytes -= found == null ? 0 : found.footprint();
-        return found;
+        return held.remove(connectionId, correlationId);
     }
 
     /** Whether requests wait for capacity, so that later ones have to queue behind them. */
@@ -82,7 +79,7 @@ final class HeldRequests {
 
     /** Whether the node has to stop polling clients. */
     boolean isFull() {
-        return bytes >= BYTES_MAX && (isBackPressured || raft.isTransferring());
+        return held.isFull() && (isBackPressured || raft.isTransferring());
     }
 
     /** Removes the requests that other members have forwarded, and returns their number. */
@@ -91,17 +88,7 @@ final class HeldRequests {
             return 0;
         }
         mayHoldForwarded = false;
-        int count = held.size();
-        for (int i = 0; i < count; i++) {
-            Envelope request = held.poll();
-            if (request.origin() == Origin.FORWARDED) {
-                bytes -= request.footprint();
-                to.accept(request);
-            } else {
-                held.add(request);
-            }
-        }
-        return count - held.size();
+        return held.removeIf(request -> request.origin() == Origin.FORWARDED, to);
     }
 
     /** Resubmits the requests once a leader is reachable, and fails those that have timed out. */
@@ -112,11 +99,8 @@ final class HeldRequests {
         }
         boolean hasLeader = isLeaderReachable();
         int workCount = 0;
-        while (!held.isEmpty()
-                && pending.hasCapacityFor(1)
-                && (hasLeader || held.peek().isExpired(nowNs))) {
+        while (!held.isEmpty() && pending.hasCapacityFor(1) && (hasLeader || held.hasExpired(nowNs))) {
             Envelope oldest = held.poll();
-            bytes -= oldest.footprint();
             if (oldest.isExpired(nowNs)) {
                 responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.TIMEOUT);
             } else if (!retry(oldest)) {
@@ -146,7 +130,6 @@ final class HeldRequests {
 
     private void keep(Envelope request, long nowNs) {
         request.retain().enter(Stage.QUEUE, nowNs);
-        bytes += request.footprint();
         mayHoldForwarded |= request.origin() == Origin.FORWARDED;
         if (request == retried) {
             held.addFirst(request);

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Stage;
+import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Consumer;
@@ -38,8 +39,8 @@ final class LinearizableReads {
         void expire(Envelope request);
     }
 
-    private static final class Batch {
-        private final ArrayDeque<Envelope> reads = new ArrayDeque<>();
+    private final class Batch {
+        private final RequestQueue<Envelope> reads = RequestQueue.of(account);
         private long requestId;
         private long readIndex;
         private long closedNs;
@@ -47,10 +48,10 @@ final class LinearizableReads {
         private boolean isReusable = true;
     }
 
+    private final MemoryAccount account = new MemoryAccount(BYTES_MAX);
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
     private final ArrayDeque<Batch> free = new ArrayDeque<>();
     private Batch open;
-    private long bytes;
     private final long firstRequestId;
     private long nextRequestId;
 
@@ -72,7 +73,7 @@ final class LinearizableReads {
 
     /** False if the queue is full. */
     boolean add(Envelope request, long nowNs) {
-        if (bytes >= BYTES_MAX) {
+        if (account.isFull()) {
             return false;
         }
         if (open == null) {
@@ -80,17 +81,15 @@ final class LinearizableReads {
         }
         request.enter(Stage.REPLICATION, nowNs);
         open.reads.add(request.retain());
-        bytes += request.footprint();
         return true;
     }
 
     /** Removes a read that its client has cancelled; null if it does not wait here. */
     Envelope remove(long connectionId, long correlationId) {
-        Envelope found = open == null ? null : Envelopes.remove(open.reads, connectionId, correlationId);
+        Envelope found = open == null ? null : open.reads.remove(connectionId, correlationId);
         for (Iterator<Batch> batches = waiting.iterator(); found == null && batches.hasNext(); ) {
-            found = Envelopes.remove(batches.next().reads, connectionId, correlationId);
+            found = batches.next().reads.remove(connectionId, correlationId);
         }
-        bytes -= found == null ? 0 : found.footprint();
         return found;
     }
 
@@ -104,7 +103,7 @@ final class LinearizableReads {
         open.closedNs = nowNs;
         open.requestId = nextRequestId;
         open.readIndex = UNCONFIRMED;
-        open.isReusable = open.reads.size() <= SERVED_PER_CYCLE;
+        open.isReusable = open.reads.count() <= SERVED_PER_CYCLE;
         waiting.add(open);
         open = null;
         return nextRequestId++;
@@ -187,7 +186,6 @@ final class LinearizableReads {
 
     private Envelope poll(Batch batch) {
         Envelope request = batch.reads.poll();
-        bytes -= request.footprint();
         if (batch.readIndex != UNCONFIRMED) {
             request.enter(Stage.APPLY, batch.confirmedNs);
         }

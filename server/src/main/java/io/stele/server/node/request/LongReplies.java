@@ -15,6 +15,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
 import io.stele.transport.ReplyLengths;
 import io.stele.transport.ReplySplitter;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.ReplyPace;
 import io.stele.transport.codec.ErrorCode;
@@ -85,7 +86,7 @@ final class LongReplies {
     private final Rests rests;
     private final NanoClock clock;
     private final CycleQuota quota;
-    private final MemoryBudget.Account sortedRows;
+    private final MemoryAccount sortedRows;
     private final Long2ObjectHashMap<Turn> byConnection = new Long2ObjectHashMap<>();
 
     /** In round-robin order; one that is served goes to the back. */

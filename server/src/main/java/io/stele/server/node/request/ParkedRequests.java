@@ -6,11 +6,13 @@ import io.stele.server.node.envelope.Responder;
 import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Requests whose credentials cannot be judged yet. Later requests of the same caller queue behind them, so that each
@@ -30,10 +32,11 @@ final class ParkedRequests {
     }
 
     /** The requests of one caller. */
-    private static final class Group {
+    private final class Group {
         private final Caller caller;
         private final Wait awaited;
-        private final ArrayDeque<Envelope> requests = new ArrayDeque<>();
+        private final RequestQueue<Envelope> requests =
+                new RequestQueue<>(account, Function.identity(), ParkedRequests::footprint);
 
         /** How many of the first requests arrived before the wait began. */
         private int coveredCount;
@@ -53,7 +56,7 @@ final class ParkedRequests {
     private final Map<Caller, Group> byCaller = new HashMap<>();
     private final ArrayDeque<Group> unstarted = new ArrayDeque<>();
     private final ArrayDeque<Group> finished = new ArrayDeque<>();
-    private long bytes;
+    private final MemoryAccount account = new MemoryAccount(BYTES_MAX);
     private Envelope released;
     private Wait releasedAfter;
 
@@ -70,7 +73,7 @@ final class ParkedRequests {
 
     /** Denied requests may use half of the capacity, so that a flood of them leaves room for new tokens. */
     boolean hasCapacityForDenied() {
-        return bytes < BYTES_MAX / 2;
+        return account.bytes() < BYTES_MAX / 2;
     }
 
     Wait waitedFor(Envelope request) {
@@ -84,7 +87,7 @@ final class ParkedRequests {
 
     /** {@code awaited} is ignored if the caller has parked requests already. */
     void park(Envelope request, Wait awaited) {
-        if (bytes >= BYTES_MAX) {
+        if (account.isFull()) {
             responder.refuse(request, Limit.UNCHECKED_REQUESTS);
             return;
         }
@@ -95,7 +98,6 @@ final class ParkedRequests {
             unstarted.add(group);
         }
         group.requests.add(request.retain());
-        bytes += footprint(request);
     }
 
     /** If a damaged page interrupts it, the rest stays queued. */
@@ -116,7 +118,7 @@ final class ParkedRequests {
     }
 
     private void start(Group group) {
-        group.coveredCount = group.requests.size();
+        group.coveredCount = group.requests.count();
         if (group.awaited == Wait.SIGNATURE) {
             authenticator.verify(group.caller, () -> finished.add(group));
         } else {
@@ -128,7 +130,6 @@ final class ParkedRequests {
     }
 
     private void release(Envelope request, Wait after) {
-        bytes -= footprint(request);
         if (!responder.isConnected(request.connectionId())) {
             responder.release(request, ErrorCode.CANCELLED); // a watch created now would never be removed
             return;

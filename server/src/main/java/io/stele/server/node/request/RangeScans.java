@@ -10,9 +10,9 @@ import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
-import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
@@ -31,6 +31,10 @@ final class RangeScans {
     /** Heap bytes of the deferred reads of all connections. */
     static final int WAITING_BYTES_MAX = 32 * 1024 * 1024;
 
+    /** The reads of one connection that have not started. */
+    private record ConnectionReads(long connectionId, RequestQueue<Envelope> waiting) {}
+
+    private final MemoryAccount account = new MemoryAccount(WAITING_BYTES_MAX);
     private final StateView state;
     private final LongReplies longReplies;
     private final Responder responder;
@@ -50,8 +54,6 @@ final class RangeScans {
     /** When a probe last missed, which takes time but sends no reply. */
     private long probedNs;
 
-    private int waitingBytes;
-
     RangeScans(StateView state, Responder responder, CycleTime time, LongReplies longReplies) {
         this.longReplies = longReplies;
         this.state = state;
@@ -65,7 +67,7 @@ final class RangeScans {
         ConnectionReads reads = byConnection.get(request.connectionId());
         if (!hasCapacity(request.connectionId())) {
             defer(request, Stage.SEND, nowNs);
-        } else if ((reads != null && reads.hasWaiting()) || isBehind || isOverForNewReads(nowNs)) {
+        } else if ((reads != null && !reads.waiting.isEmpty()) || isBehind || isOverForNewReads(nowNs)) {
             defer(request, Stage.QUEUE, nowNs);
         } else {
             begin(request, null, nowNs);
@@ -154,27 +156,22 @@ final class RangeScans {
     }
 
     private void defer(Envelope request, Stage stage, long nowNs) {
-        if (waitingBytes + request.footprint() > WAITING_BYTES_MAX) {
+        if (account.isFull()) {
             responder.refuse(request, Limit.DEFERRED_READS);
             return;
         }
-        waitingBytes += request.footprint();
         request.enter(stage, nowNs);
         if (stage == Stage.SEND) {
             FairShare.settle(request);
         }
-        ConnectionReads reads = of(request.connectionId());
-        reads.defer(request);
-        if (!reads.isDeferring) {
-            reads.isDeferring = true;
-            deferring.add(reads);
-        }
+        of(request.connectionId()).waiting.add(request.retain());
     }
 
     private ConnectionReads of(long connectionId) {
         ConnectionReads reads = byConnection.get(connectionId);
         if (reads == null) {
-            reads = new ConnectionReads(connectionId);
+            reads = new ConnectionReads(connectionId, RequestQueue.of(account));
+            deferring.add(reads);
             byConnection.put(connectionId, reads);
         }
         return reads;
@@ -191,14 +188,16 @@ final class RangeScans {
         long beganNs = left == 0 ? nowNs : clock.nanoTime();
         for (; left > 0 && (workCount == 0 || !isOver(beganNs)); left--) {
             ConnectionReads reads = deferring.peek();
-            while (reads.hasWaiting() && hasCapacity(reads.connectionId) && (workCount == 0 || !isOver(beganNs))) {
+            while (!reads.waiting.isEmpty()
+                    && hasCapacity(reads.connectionId)
+                    && (workCount == 0 || !isOver(beganNs))) {
                 workCount++;
-                beginDeferred(reads.pollWaiting(), nowNs);
-                forgetIfEmpty(reads);
+                beginDeferred(reads.waiting.poll(), nowNs);
             }
             deferring.poll();
-            reads.isDeferring = reads.hasWaiting();
-            if (reads.isDeferring) {
+            if (reads.waiting.isEmpty()) {
+                byConnection.remove(reads.connectionId);
+            } else {
                 deferring.add(reads);
             }
         }
@@ -207,7 +206,6 @@ final class RangeScans {
     }
 
     private void beginDeferred(Envelope request, long nowNs) {
-        waitingBytes -= request.footprint();
         request.enter(Stage.APPLY, nowNs);
         resume(request, null, nowNs);
     }
@@ -227,12 +225,6 @@ final class RangeScans {
         }
     }
 
-    private void forgetIfEmpty(ConnectionReads reads) {
-        if (!reads.hasWaiting()) {
-            byConnection.remove(reads.connectionId);
-        }
-    }
-
     void cancel(long connectionId, long correlationId) {
         if (cold.count() > 0) {
             cold.remove(request -> request.is(connectionId, correlationId))
@@ -243,13 +235,11 @@ final class RangeScans {
         if (reads == null) {
             return;
         }
-        Envelope waiting = reads.removeWaiting(correlationId);
+        Envelope waiting = reads.waiting.remove(connectionId, correlationId);
 
         if (waiting != null) {
-            waitingBytes -= waiting.footprint();
             responder.fail(waiting, ApiError.CANCELLED);
         }
-        forgetIfEmpty(reads);
     }
 
     void onDisconnected(long connectionId) {
@@ -259,8 +249,7 @@ final class RangeScans {
         }
         ConnectionReads reads = byConnection.get(connectionId);
         if (reads != null) {
-            drop(reads, request -> responder.release(request, ErrorCode.CANCELLED));
-            forgetIfEmpty(reads);
+            reads.waiting.drain(request -> responder.release(request, ErrorCode.CANCELLED));
         }
     }
 
@@ -268,25 +257,12 @@ final class RangeScans {
     void failAll() {
         cold.remove(request -> true).forEach(request -> responder.fail(request, ApiError.LEADER_CHANGED));
         for (ConnectionReads reads : deferring) {
-            drop(reads, request -> responder.fail(request, ApiError.LEADER_CHANGED));
-        }
-        byConnection.clear();
-    }
-
-    private void drop(ConnectionReads reads, Consumer<Envelope> end) {
-        for (Envelope waiting = reads.pollWaiting(); waiting != null; waiting = reads.pollWaiting()) {
-            waitingBytes -= waiting.footprint();
-            end.accept(waiting);
+            reads.waiting.drain(request -> responder.fail(request, ApiError.LEADER_CHANGED));
         }
     }
 
     /** Reads that wait for the disk before they begin. */
     int parkedCount() {
         return cold.count();
-    }
-
-    /** Bytes of requests that are not begun yet. */
-    int waitingBytes() {
-        return waitingBytes;
     }
 }

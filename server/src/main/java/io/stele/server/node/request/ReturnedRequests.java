@@ -5,8 +5,8 @@ import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.envelope.Responder;
 import io.stele.transport.ApiError;
 import io.stele.transport.SendResult;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.ErrorCode;
-import java.util.ArrayDeque;
 
 /**
  * Forwarded requests that had no effect here because this member is no longer the leader, or is transferring
@@ -18,8 +18,7 @@ final class ReturnedRequests {
 
     private final PeerConnections connections;
     private final Responder responder;
-    private final ArrayDeque<Envelope> waiting = new ArrayDeque<>();
-    private long bytes;
+    private final RequestQueue<Envelope> waiting = RequestQueue.of(new MemoryAccount(BYTES_MAX));
 
     ReturnedRequests(PeerConnections connections, Responder responder) {
         this.connections = connections;
@@ -30,12 +29,9 @@ final class ReturnedRequests {
         if (waiting.isEmpty() && trySend(request)) {
             return;
         }
-        if (bytes >= BYTES_MAX) {
+        if (!waiting.offer(request.retain())) {
             responder.fail(request, ApiError.LEADER_CHANGED);
-            return;
         }
-        bytes += request.footprint();
-        waiting.add(request.retain());
     }
 
     boolean isEmpty() {
@@ -44,19 +40,16 @@ final class ReturnedRequests {
 
     /** Tries each request again, because one follower's full link must not delay the others. */
     int doWork(long nowNs) {
-        int count = waiting.size();
+        int count = waiting.count();
         for (int i = 0; i < count; i++) {
             Envelope request = waiting.poll();
-            int footprint = request.footprint();
             if (request.isExpired(nowNs)) {
                 responder.release(request, ErrorCode.UNAVAILABLE); // the follower has timed it out too
             } else if (!trySend(request)) {
                 waiting.add(request);
-                continue;
             }
-            bytes -= footprint;
         }
-        return count - waiting.size();
+        return count - waiting.count();
     }
 
     private boolean trySend(Envelope request) {

@@ -1,0 +1,66 @@
+package io.stele.transport.client;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Counts the memory of one use against its limit. Every request queue and every budget of the gateway has one, and
+ * decides what happens at the limit. Thread-safe.
+ */
+public final class MemoryAccount {
+    private final AtomicLong bytes = new AtomicLong();
+    private final long shareBytes;
+    private final long limitBytes;
+    private final BooleanSupplier isReserveUsedUp;
+
+    /** An account that stands alone, and has no reserve to draw on. */
+    public MemoryAccount(long limitBytes) {
+        this(limitBytes, limitBytes, () -> true);
+    }
+
+    MemoryAccount(long shareBytes, long limitBytes, BooleanSupplier isReserveUsedUp) {
+        this.shareBytes = shareBytes;
+        this.limitBytes = limitBytes;
+        this.isReserveUsedUp = isReserveUsedUp;
+    }
+
+    /** Adds bytes whatever the limit, or with a negative number returns them. Returns the new total. */
+    public long add(long length) {
+        long total = bytes.addAndGet(length);
+        assert total >= 0 : "more bytes were returned than were charged";
+        return total;
+    }
+
+    /** Adds bytes unless the account is full. So any length fits an empty account. */
+    public boolean tryAdd(long length) {
+        if (isFull()) {
+            return false;
+        }
+        add(length);
+        return true;
+    }
+
+    public long bytes() {
+        return bytes.get();
+    }
+
+    /** What this use can have whatever the others hold. */
+    public long shareBytes() {
+        return shareBytes;
+    }
+
+    /** The share, and the part of the reserve that work which could wait may borrow. */
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    /** Whether work that can wait has to. */
+    public boolean isFull() {
+        return bytes() >= limitBytes || isOverdrawn();
+    }
+
+    /** Whether this use is beyond its share, and the reserve is used up. */
+    public boolean isOverdrawn() {
+        return bytes() > shareBytes && isReserveUsedUp.getAsBoolean();
+    }
+}
