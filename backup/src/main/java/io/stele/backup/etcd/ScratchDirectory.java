@@ -3,11 +3,14 @@ package io.stele.backup.etcd;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.snapshot.SnapshotException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -18,7 +21,7 @@ import java.util.stream.Stream;
  * A private, locked directory for the work of one conversion. It is removed on close and when a signal ends the
  * process. Its name follows from the output's, so the next attempt reuses one that {@code kill -9} left.
  */
-final class ScratchDirectory implements AutoCloseable {
+public final class ScratchDirectory implements AutoCloseable {
     private static final String OUTPUT = "output.tmp";
     private static final String PAGES = new PageStoreContext().fileName();
 
@@ -37,8 +40,25 @@ final class ScratchDirectory implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(onSignal);
     }
 
-    static ScratchDirectory beside(Path output) {
+    /** Refuses an output that exists already, or whose directory does not. */
+    public static ScratchDirectory beside(Path output) {
+        checkOutput(output);
         return new ScratchDirectory(output);
+    }
+
+    static void checkOutput(Path output) {
+        if (Files.exists(output, LinkOption.NOFOLLOW_LINKS)) {
+            throw new SnapshotException(output + " already exists");
+        }
+        if (!Files.isDirectory(output.toAbsolutePath().getParent())) {
+            throw new SnapshotException("the directory of " + output + " does not exist");
+        }
+    }
+
+    /** A file store whose page file is a copy of this one. */
+    public FileStore filesWith(Path pageFile) throws IOException {
+        Files.copy(pageFile, directory.resolve(PAGES), StandardCopyOption.REPLACE_EXISTING);
+        return files;
     }
 
     /** A file store without a page file. */
@@ -47,7 +67,7 @@ final class ScratchDirectory implements AutoCloseable {
         return files;
     }
 
-    FileChannel createOutput() throws IOException {
+    public FileChannel createOutput() throws IOException {
         return FileChannel.open(
                 directory.resolve(OUTPUT),
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
@@ -55,7 +75,7 @@ final class ScratchDirectory implements AutoCloseable {
     }
 
     /** Gives the output its name, durably. Fails if that name has been taken. */
-    void publish() throws IOException {
+    public void publish() throws IOException {
         Files.move(directory.resolve(OUTPUT), output);
         try (FileChannel parent = FileChannel.open(output.toAbsolutePath().getParent())) {
             parent.force(true);

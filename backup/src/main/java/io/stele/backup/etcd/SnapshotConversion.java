@@ -13,8 +13,6 @@ import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,12 +38,7 @@ public final class SnapshotConversion {
 
     /** The output appears only when it is complete and durable. It must not exist yet. */
     public void toEtcd(Path input, Path output) {
-        if (Files.exists(output, LinkOption.NOFOLLOW_LINKS)) {
-            throw new SnapshotException(output + " already exists");
-        }
-        if (!Files.isDirectory(output.toAbsolutePath().getParent())) {
-            throw new SnapshotException("the directory of " + output + " does not exist");
-        }
+        ScratchDirectory.checkOutput(output);
         if (EtcdSnapshot.recognizes(input)) {
             throw new SnapshotException(input + " is already an etcd snapshot");
         }

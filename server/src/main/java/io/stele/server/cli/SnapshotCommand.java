@@ -7,6 +7,11 @@ import picocli.CommandLine.Command;
         name = "snapshot",
         mixinStandardHelpOptions = true,
         description = "Verify, restore or convert a snapshot saved with 'stelectl snapshot save' or an etcd client.",
-        subcommands = {SnapshotRestoreCommand.class, SnapshotStatusCommand.class, SnapshotConvertCommand.class},
+        subcommands = {
+            SnapshotRestoreCommand.class,
+            SnapshotStatusCommand.class,
+            SnapshotConvertCommand.class,
+            SnapshotSalvageCommand.class
+        },
         synopsisSubcommandLabel = "COMMAND")
 final class SnapshotCommand {}

@@ -21,12 +21,15 @@ public final class PinnedState implements AutoCloseable {
     private boolean onEntry;
 
     public PinnedState(NodeIdentity identity, StateView state) {
-        view = state.pin();
+        this(identity, state.machine(), state.pin());
+    }
+
+    public PinnedState(NodeIdentity identity, MachineView machine, ReadView view) {
+        this.view = view;
         long entryCount = 0;
         for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
             entryCount += view.entryCount(tree);
         }
-        MachineView machine = state.machine();
         header = new SnapshotHeader(
                 identity.clusterId(),
                 identity.memberId(),

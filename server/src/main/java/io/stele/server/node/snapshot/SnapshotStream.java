@@ -10,7 +10,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /** The current state in Stele's own format. Only one chunk is in memory. */
-final class SnapshotStream implements SnapshotContent {
+public final class SnapshotStream implements SnapshotContent {
     private enum Part {
         HEADER,
         CHUNKS,
@@ -29,8 +29,12 @@ final class SnapshotStream implements SnapshotContent {
     private Part part = Part.HEADER;
 
     SnapshotStream(NodeIdentity identity, StateView state) {
-        estimatedBytes = state.spaceUsed();
-        pinned = new PinnedState(identity, state);
+        this(new PinnedState(identity, state), state.spaceUsed());
+    }
+
+    public SnapshotStream(PinnedState pinned, long estimatedBytes) {
+        this.pinned = pinned;
+        this.estimatedBytes = estimatedBytes;
     }
 
     private void makePiece() {
