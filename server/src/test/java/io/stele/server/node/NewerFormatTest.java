@@ -31,11 +31,11 @@ class NewerFormatTest {
     @ParameterizedTest
     @CsvSource({
         "superblock, 8, 1020, 3",
-        "superblock, 1016, 1020, 3",
+        "superblock, 1016, 1020, " + FeatureLevel.CURRENT,
         "wal-, 8, 60, 1",
         "wal.headers, 8, 60, 1",
         "pages, 8, 4092, 3",
-        "pages, 326, 4092, 3"
+        "pages, 326, 4092, " + FeatureLevel.CURRENT
     })
     void shouldStopWithBothVersionsAndChangeNothing(String prefix, int versionAt, int crcAt, int supported) {
         try (SimCluster cluster = new SimCluster(3, new SimPeerFaults() {})) {
