@@ -95,6 +95,22 @@ groups:
           summary: "{{ $labels.instance }} has damaged or diverged state and is waiting for a snapshot."
           runbook_url: "file:///opt/stele/docs/runbook.md#stelefenced"
 
+      - alert: SteleOriginMismatch
+        expr: stele_refused_peers{job=~".*stele.*"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses a member whose data belongs to another cluster of the same name."
+          runbook_url: "file:///opt/stele/docs/runbook.md#steleoriginmismatch"
+
+      - alert: SteleDivergedStateKept
+        expr: stele_diverged_state_kept{job=~".*stele.*"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has set aside a state that differed from the majority's."
+          runbook_url: "file:///opt/stele/docs/runbook.md#steledivergedstatekept"
+
       - alert: SteleAlarmRaised
         expr: etcd_debugging_server_alarms{job=~".*stele.*"} == 1
         for: 1m

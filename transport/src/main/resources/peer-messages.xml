@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's peer protocol, version 5. This file is its specification.
+  Stele's peer protocol, version 6. This file is its specification.
 
   BYTES. Over Aeron, all integers little endian. The frame header (checksum, cluster, sender, receiver, boot ID) is
   drawn in PeerFrameDescriptor; a frame holds one message of this schema, and for an append its entries after it:
@@ -52,6 +52,9 @@
         | Introduction{incarnation, bootId, asks=1}  ====> |    persisted if it is higher
         | <====   Introduction{knownIncarnation, knownBootId} |
 
+  ORIGIN. Each Introduction carries the origin of the sender's history; a member that sends none has the legacy origin.
+  Until a peer's Introduction has shown an acceptable origin, a member sends it no Raft message and drops what it sends.
+
   PROVISIONAL PEERS. A member that was down while others were added does not know them, and one of them may lead. If its
   Introduction shows a different membership at an older log index, the peer sends it all members. It exchanges messages with
   them until it has applied that entry itself; its configuration and its quorums come only from its log.
@@ -69,7 +72,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.peer.codec"
                    id="7380"
-                   version="5"
+                   version="6"
                    semanticVersion="0.1"
                    description="Stele's peer protocol"
                    byteOrder="littleEndian">
@@ -180,6 +183,9 @@
         <field name="diskLevel" id="11" type="uint16" sinceVersion="4" description="Feature level in the sender's superblock"/>
         <field name="clusterLevel" id="12" type="uint16" sinceVersion="4" description="Feature level that the sender has applied"/>
         <field name="release" id="13" type="releaseName" sinceVersion="4" description="The sender's version"/>
+        <field name="originId" id="14" type="int64" sinceVersion="6" description="ID of the sender's ClusterOrigin"/>
+        <field name="originStatus" id="15" type="uint8" sinceVersion="6" description="0: legacy; 1: provisional; 2: settled"/>
+        <field name="leads" id="16" type="int8" sinceVersion="6" description="1: the sender is the leader of its term"/>
     </sbe:message>
 
     <sbe:message name="ProvisionalPeer" id="25" sinceVersion="2" description="A member that the receiver may not know yet">

@@ -74,7 +74,8 @@ public final class DirectoryCheck {
             problems.add("superblock: only " + valid + " of " + Superblock.copyCount() + " copies are valid and agree");
             return;
         }
-        progress.accept("superblock: " + valid + " copies agree, feature level " + Superblock.featureLevel(files));
+        progress.accept("superblock: " + valid + " copies agree, feature level " + Superblock.featureLevel(files)
+                + ", cluster origin " + Superblock.origin(files));
     }
 
     private void checkLog() {

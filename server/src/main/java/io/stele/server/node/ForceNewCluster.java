@@ -10,6 +10,7 @@ import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import java.util.Arrays;
@@ -47,7 +48,7 @@ final class ForceNewCluster {
     }
 
     /** Does nothing for a member that has no cluster yet. Afterwards the state must be opened again. */
-    void begin(ServerConfig config) {
+    void begin(ServerConfig config, ClusterOrigin origin) {
         long revisionBump = config.cluster().revisionBump();
         if (metadata.isFenced()) {
             throw new StorageException(
@@ -87,6 +88,7 @@ final class ForceNewCluster {
                     revision);
         }
         store.checkpoint(); // makes the applied state durable before the WAL is released
+        metadata.saveOrigin(origin);
         clearVoteFloor();
         LOG.warn("remove --force-new-cluster before the next start: it would remove every member added since,"
                 + " and compact again");

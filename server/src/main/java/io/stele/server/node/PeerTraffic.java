@@ -11,6 +11,7 @@ import io.stele.server.node.integrity.CorruptionCheck;
 import io.stele.server.node.integrity.StateRecovery;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.IncarnationHandshake;
+import io.stele.server.node.member.OriginCheck;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.member.ProvisionalPeers;
 import io.stele.server.node.request.RequestPipeline;
@@ -62,6 +63,7 @@ final class PeerTraffic implements PeerHandler {
     private final CorruptionCheck corruptionCheck;
     private final StateRecovery recovery;
     private final IncarnationHandshake handshake;
+    private final OriginCheck origins;
     private final ProvisionalPeers provisionalPeers;
     private final ReplicatedLog log;
     private final RaftStatus raft;
@@ -98,6 +100,7 @@ final class PeerTraffic implements PeerHandler {
         this.corruptionCheck = corruptionCheck;
         this.recovery = recovery;
         this.handshake = handshake;
+        origins = handshake.origins();
         this.provisionalPeers = provisionalPeers;
         log = owners.log();
         raft = log.status();
@@ -145,7 +148,9 @@ final class PeerTraffic implements PeerHandler {
     /** Only decoding reports a malformed frame. Any other exception is a fault of this member, and stops it. */
     @Override
     public void onFrame(long memberId, DirectBuffer buffer, int offset, int length) {
-        monitor.onFrame(memberId, time.nanoTime());
+        if (!origins.isRefused(memberId)) {
+            monitor.onFrame(memberId, time.nanoTime());
+        }
         try {
             dispatch(memberId, buffer, offset, length, time.nanoTime());
         } catch (MalformedMessageException e) {
@@ -157,6 +162,9 @@ final class PeerTraffic implements PeerHandler {
 
     private void dispatch(long from, DirectBuffer buffer, int offset, int length, long nowNs) {
         int templateId = reader.templateId(buffer, offset, length);
+        if (!mayReceive(from, templateId)) {
+            return;
+        }
         hasBeenActive |= templateId != RaftMessageDecoder.TEMPLATE_ID && templateId != IntroductionDecoder.TEMPLATE_ID;
         switch (templateId) {
             case RaftMessageDecoder.TEMPLATE_ID -> step(decode(from, buffer, offset, length), nowNs);
@@ -181,6 +189,16 @@ final class PeerTraffic implements PeerHandler {
         }
     }
 
+    private boolean mayReceive(long from, int templateId) {
+        return switch (templateId) {
+            case IntroductionDecoder.TEMPLATE_ID -> true;
+            case ProvisionalPeerDecoder.TEMPLATE_ID ->
+                !origins.isRefused(from); // a moved member may need it for its handshake
+            case SnapshotChunkDecoder.TEMPLATE_ID -> origins.sharesOrigin(from);
+            default -> origins.isAdmitted(from);
+        };
+    }
+
     private Message decode(long from, DirectBuffer buffer, int offset, int length) {
         Message message = reader.read(from, raft.memberId(), buffer, offset, length);
         try {
@@ -193,7 +211,7 @@ final class PeerTraffic implements PeerHandler {
 
     private void step(Message message, long nowNs) {
         hasBeenActive |= message.type() != MessageType.HEARTBEAT && message.type() != MessageType.HEARTBEAT_REPLY;
-        if (!handshake.mayStep(message.type()) || hasNoSpaceFor(message)) {
+        if (!handshake.mayStep(message.type()) || hasNoSpaceFor(message) || !origins.accept(message)) {
             return;
         }
         if (message.type() == MessageType.HEARTBEAT_REPLY) {

@@ -72,6 +72,13 @@ final class RaftSender {
     }
 
     void send(Message message, long nowNs) {
+        if (peers.version(message.to()) == null && message.type() != MessageType.SNAPSHOT) {
+            // The peer's origin is unknown or foreign, and an older release would not check this member's.
+            if (message.type() == MessageType.APPEND) {
+                unreachable.addLong(message.to());
+            }
+            return;
+        }
         if (message.type() == MessageType.APPEND) {
             append(message);
             return;

@@ -13,11 +13,13 @@ import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.OpenState;
+import io.stele.server.node.state.SetAsideStates;
 import io.stele.server.node.state.SnapshotInstall;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.storage.file.BallastedFileStore;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;
@@ -98,21 +100,50 @@ final class StorageRecovery implements AutoCloseable {
                 .withFeatureLevelMax(context.featureLevel)
                 .keySeed(context.seed)
                 .clusterVersion(Version.CLUSTER));
+        SetAsideStates setAside = new SetAsideStates(context.files, metadata.isDiverged());
         exchange = new SnapshotInstall(
-                files, context.files, pages -> context.pages.apply(pages.writes(writes)), context.index, limits);
+                files,
+                context.files,
+                pages -> context.pages.apply(pages.writes(writes)),
+                context.index,
+                limits,
+                setAside);
         openLogAndState();
+        metadata.saveOrigin(origin());
         metadata.beginIncarnationAfter(metadata.incarnation());
         if (config.cluster().forcesNew()) {
             forkBackup();
-            new ForceNewCluster(metadata, wal, state).begin(config);
+            new ForceNewCluster(metadata, wal, state).begin(config, drawOrigin(ClusterOrigin.Status.SETTLED));
             state.close();
             state = exchange.open();
         }
         bootstrap();
         long backupBytes = context.backup == null ? 0 : context.backup.config().walBytesMax();
         wal.releaseTo(appliedIndex(), Math.max(context.walRetainedBytes, backupBytes));
-        SpaceGuard space = new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener);
+        SpaceGuard space =
+                new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener, setAside::reclaim);
         return new Recovered(identity, metadata, wal, exchange, state, space, seedMembers, appliedIndex());
+    }
+
+    /** A directory without a history draws an origin. A sole voter needs no other member's agreement. */
+    private ClusterOrigin origin() {
+        ClusterOrigin stored = metadata.origin();
+        if (context.featureLevel < FeatureLevel.CLUSTER_ORIGIN) {
+            return stored.with(ClusterOrigin.Status.LEGACY); // what an older release leaves, for the simulator
+        }
+        boolean hasHistory = wal.lastIndex() > 0 || metadata.isFenced() || metadata.hasVoteFloor();
+        boolean isUndrawn =
+                stored.equals(ClusterOrigin.UNDRAWN) || (stored.equals(ClusterOrigin.LEGACY) && !hasHistory);
+        boolean isAlone = !hasOthers() && !config.cluster().existing();
+        return isUndrawn
+                ? drawOrigin(isAlone ? ClusterOrigin.Status.SETTLED : ClusterOrigin.Status.PROVISIONAL)
+                : stored;
+    }
+
+    private ClusterOrigin drawOrigin(ClusterOrigin.Status status) {
+        return context.featureLevel < FeatureLevel.CLUSTER_ORIGIN
+                ? metadata.origin()
+                : ClusterOrigin.draw(context.seed, status);
     }
 
     /** The lost members may have backed up other entries than this one is about to apply. */

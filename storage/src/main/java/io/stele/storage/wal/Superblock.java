@@ -137,6 +137,14 @@ public final class Superblock implements AutoCloseable {
         }
     }
 
+    /** The origin of a data directory, read without writing. */
+    public static ClusterOrigin origin(FileStore store) {
+        try (Superblock superblock = new Superblock(store.open(NAME))) {
+            superblock.load();
+            return superblock.origin();
+        }
+    }
+
     public static int copyCount() {
         return COPY_COUNT;
     }
@@ -230,7 +238,7 @@ public final class Superblock implements AutoCloseable {
         return isStateLost() && (content.flags & SuperblockContent.FLAG_DIVERGED) != 0;
     }
 
-    /** Durably fences the member for that reason, until {@link #saveStateLost}. */
+    /** Durably fences the member for that reason, until {@link #saveStateLost} ends it. */
     public void saveStateDiverged() {
         SuperblockContent next = noted.next();
         next.flags |= SuperblockContent.FLAG_STATE_LOST | SuperblockContent.FLAG_DIVERGED;
@@ -241,7 +249,7 @@ public final class Superblock implements AutoCloseable {
     public void saveStateLost(boolean lost) {
         SuperblockContent next = noted.next();
         long others = next.flags & ~(SuperblockContent.FLAG_STATE_LOST | SuperblockContent.FLAG_DIVERGED);
-        next.flags = lost ? others | SuperblockContent.FLAG_STATE_LOST : others;
+        next.flags = lost ? next.flags | SuperblockContent.FLAG_STATE_LOST : others;
         save(next);
     }
 

@@ -12,17 +12,30 @@ import io.stele.storage.file.BallastedFileStore;
  * <p>{@link #measure} runs on the space agent's thread; the node thread reads two flags.
  */
 public final class SpaceGuard {
+    /** Files that give way before any write is refused. */
+    public interface Reclaimable {
+        /** Returns whether it freed space. */
+        boolean reclaim(boolean isDiskShort);
+    }
+
     private final BallastedFileStore files;
     private final long reserveBytes;
     private final boolean hasBallast;
     private final SpaceListener listener;
+    private final Reclaimable reclaimable;
     private volatile boolean exhausted;
     private volatile long freeBytes;
     private volatile long indexBytes;
     private boolean reported;
 
     /** {@code reserveBytes} must stay free, for the WAL and the next checkpoint of requests that are still accepted. */
-    public SpaceGuard(BallastedFileStore files, long reserveBytes, boolean hasBallast, SpaceListener listener) {
+    public SpaceGuard(
+            BallastedFileStore files,
+            long reserveBytes,
+            boolean hasBallast,
+            SpaceListener listener,
+            Reclaimable reclaimable) {
+        this.reclaimable = reclaimable;
         this.files = files;
         this.reserveBytes = reserveBytes;
         this.hasBallast = hasBallast;
@@ -57,6 +70,9 @@ public final class SpaceGuard {
             files.acquire();
         }
         freeBytes = files.freeBytes();
+        if (reclaimable.reclaim(files.isDropped() || freeBytes - indexBytes < 2 * reserveBytes)) {
+            return measure();
+        }
         // Hysteresis: free space varies by a WAL segment with each checkpoint.
         exhausted = freeBytes - indexBytes < (exhausted ? reserveBytes + reserveBytes / 2 : reserveBytes);
         boolean now = isExhausted();

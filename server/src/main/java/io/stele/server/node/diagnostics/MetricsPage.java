@@ -176,6 +176,7 @@ final class MetricsPage {
         }
         page.gauge("etcd_network_known_peers", "Other members.", known);
         page.gauge("etcd_network_active_peers", "Connected peers.", active);
+        page.gauge("stele_refused_peers", "Running peers whose data has another cluster origin.", peers.refusedCount());
         PeerCounters traffic = peers.counters();
         page.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to other members.", traffic.bytesSent());
         page.counter(

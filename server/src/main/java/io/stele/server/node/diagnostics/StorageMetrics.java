@@ -32,6 +32,10 @@ final class StorageMetrics {
                 "1 while the member reads its data from the disk.",
                 storage.isPageCacheCold() ? 1 : 0);
 
+        page.gauge(
+                "stele_diverged_state_kept",
+                "1 while a state that a repair has replaced waits for the operator.",
+                storage.hasDivergedState() ? 1 : 0);
         BackgroundBudget budget = storage.budget();
         page.family("stele_background_budget_percent", "Share of the time that a task may take.", MetricType.GAUGE);
         for (BackgroundBudget.Task task : BackgroundBudget.Task.values()) {

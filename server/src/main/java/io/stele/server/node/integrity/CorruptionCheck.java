@@ -220,7 +220,7 @@ public final class CorruptionCheck {
                     peers.describe(round.member(i)),
                     round.logIndex());
             if (round.member(i) == raft.memberId()) {
-                integrity.fence(differing(round.logIndex()));
+                integrity.fenceDiverged(differing(round.logIndex()));
             } else {
                 verdictEncoder
                         .wrapAndApplyHeader(buffer, 0, headerEncoder)
@@ -322,7 +322,7 @@ public final class CorruptionCheck {
             return;
         }
         if (digests.low() != verdict.digestLow() || digests.high() != verdict.digestHigh()) {
-            integrity.fence(differing(verdict.logIndex()));
+            integrity.fenceDiverged(differing(verdict.logIndex()));
         }
     }
 

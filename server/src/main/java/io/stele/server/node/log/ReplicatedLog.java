@@ -88,6 +88,11 @@ public final class ReplicatedLog {
         return raft;
     }
 
+    /** Whether a new cluster's members have yet to agree on its origin. Until then, its leader must propose nothing. */
+    public boolean awaitsOrigin() {
+        return metadata.origin().isProvisional();
+    }
+
     public MemberLevel level() {
         return level;
     }

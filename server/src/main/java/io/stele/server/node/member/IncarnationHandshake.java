@@ -9,6 +9,8 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.Superblock;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.IntroductionDecoder;
@@ -54,6 +56,9 @@ public final class IncarnationHandshake {
     private static final int BLOCK_LENGTH_MIN = IntroductionDecoder.appliedIndexEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_STATE = IntroductionDecoder.voterCountEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_VOTERS = IntroductionDecoder.offeredLevelEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_LEVELS = IntroductionDecoder.originIdEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_ORIGIN =
+            IntroductionDecoder.leadsEncodingOffset() + IntroductionDecoder.leadsEncodingLength();
 
     private final NodeConfig config;
     private final MemberMetadata metadata;
@@ -64,6 +69,7 @@ public final class IncarnationHandshake {
     private final LongHashSet acknowledgedBy;
     private final ProvisionalPeers provisionalPeers;
     private final AddressChange address;
+    private final OriginCheck origins;
     private final PeerConfigurations configurations = new PeerConfigurations();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -95,9 +101,14 @@ public final class IncarnationHandshake {
         acknowledgedBy = peers.acknowledgedBy();
         this.provisionalPeers = provisionalPeers;
         address = new AddressChange(config, state, peers, provisionalPeers, nowNs);
+        origins = new OriginCheck(metadata, raft, peers);
         nextSendNs = nowNs;
         nextRepeatNs = nowNs;
         nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
+    }
+
+    public OriginCheck origins() {
+        return origins;
     }
 
     /** Whether this member may take part in elections. */
@@ -111,6 +122,10 @@ public final class IncarnationHandshake {
     }
 
     public int doWork(long nowNs) {
+        if (origins.advance()) {
+            nextSendNs = nowNs;
+            nextRepeatNs = nowNs;
+        }
         if (nowNs - nextSendNs < 0) {
             return 0;
         }
@@ -120,6 +135,7 @@ public final class IncarnationHandshake {
         }
         checkComplete(nowNs);
         address.doWork(isComplete, nowNs);
+        origins.expire(nowNs);
         advanceIncarnation(nowNs);
         boolean repeats =
                 nowNs - nextRepeatNs >= 0 || announcedLevel != log.level().onDisk();
@@ -128,8 +144,7 @@ public final class IncarnationHandshake {
             nextRepeatNs = nowNs + REPEAT_INTERVAL_NS;
         }
         for (long memberId : knownIds()) {
-            if (memberId != raft.memberId()
-                    && (repeats || peers.version(memberId) == null || !acknowledgedBy.contains(memberId))) {
+            if (memberId != raft.memberId() && (repeats || isUnfinished(memberId))) {
                 sendHandshake(memberId, true);
             }
         }
@@ -141,6 +156,12 @@ public final class IncarnationHandshake {
             }
         }
         return 0;
+    }
+
+    private boolean isUnfinished(long memberId) {
+        return origins.isAdmitted(memberId)
+                ? !acknowledgedBy.contains(memberId) || origins.isProvisional(memberId)
+                : !origins.isRefused(memberId);
     }
 
     /** The number also rises while the process runs, so that a restored VM image is detected too. */
@@ -215,8 +236,13 @@ public final class IncarnationHandshake {
                 .offeredLevel(log.level().offered())
                 .diskLevel(log.level().onDisk())
                 .clusterLevel(state.machine().featureLevel())
-                .release(Version.NUMBER);
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
+                .release(Version.NUMBER)
+                .originId(metadata.origin().id())
+                .originStatus((short) metadata.origin().status().code())
+                .leads((byte) (raft.isLeader() ? 1 : 0));
+        int blockLength = knowsOrigins() ? IntroductionEncoder.BLOCK_LENGTH : BLOCK_LENGTH_WITH_LEVELS;
+        headerEncoder.blockLength(blockLength);
+        int length = MessageHeaderEncoder.ENCODED_LENGTH + blockLength;
         peers.send(memberId, StreamKind.URGENT, buffer, 0, length);
     }
 
@@ -227,6 +253,12 @@ public final class IncarnationHandshake {
             throw new MalformedMessageException("a handshake message is truncated");
         }
         introduction.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
+        if (!origins.onReport(memberId, readOrigin(), nowNs)) {
+            if (introduction.asks() == 1) {
+                sendHandshake(memberId, false); // so that the peer can report the mismatch too
+            }
+            return;
+        }
         peers.onVersion(memberId, readVersion(nowNs));
         recordPeer(memberId, introduction.incarnation(), introduction.bootId());
         if (header.blockLength() >= BLOCK_LENGTH_WITH_VOTERS) {
@@ -243,9 +275,31 @@ public final class IncarnationHandshake {
         }
     }
 
+    /** False only where the simulator runs this code as an older release. */
+    private boolean knowsOrigins() {
+        return log.level().supports(FeatureLevel.CLUSTER_ORIGIN);
+    }
+
+    private OriginCheck.Report readOrigin() {
+        long bootId = introduction.bootId();
+        if (header.blockLength() < BLOCK_LENGTH_WITH_ORIGIN || !knowsOrigins()) {
+            boolean isBlank = header.blockLength() >= BLOCK_LENGTH_WITH_STATE
+                    && introduction.appliedIndex() == 0
+                    && introduction.incarnation() < Superblock.FIRST_VOTING_INCARNATION;
+            return new OriginCheck.Report(bootId, ClusterOrigin.LEGACY, 0, isBlank);
+        }
+        try {
+            ClusterOrigin origin =
+                    new ClusterOrigin(introduction.originId(), ClusterOrigin.Status.of(introduction.originStatus()));
+            return new OriginCheck.Report(bootId, origin, introduction.leads() == 1 ? introduction.term() : 0, false);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException(e.getMessage());
+        }
+    }
+
     /** Comes first: a member that is too old for its cluster stops before it writes anything. */
     private PeerVersion readVersion(long nowNs) {
-        if (header.blockLength() < IntroductionDecoder.BLOCK_LENGTH) {
+        if (header.blockLength() < BLOCK_LENGTH_WITH_LEVELS) {
             return new PeerVersion("", FeatureLevel.BASE, FeatureLevel.BASE, nowNs);
         }
         log.level().adopt("the cluster", introduction.clusterLevel());
@@ -311,6 +365,7 @@ public final class IncarnationHandshake {
         acknowledgedBy.clear();
         long term = Math.max(peerTerm, raft.term()) + ABSTENTION_TERMS;
         log.abstainThrough(term);
+        origins.onRecognizedBy(memberId);
         metadata.beginIncarnationAfter(knownIncarnation);
     }
 }

@@ -56,6 +56,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private long removedSinceNs;
     private long graceEndNs;
     private long changesSeen;
+    private int refusedCount;
     private boolean authenticatesDatagrams;
 
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
@@ -258,6 +259,21 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     /** The new process may be another release. */
     public void onPeerRestarted(long memberId) {
         versions.remove(memberId);
+    }
+
+    /** The peer's history has another origin, so nothing that it has reported counts. */
+    void onRefused(long memberId) {
+        versions.remove(memberId);
+        acknowledgedBy.remove(memberId);
+    }
+
+    @Override
+    public int refusedCount() {
+        return refusedCount;
+    }
+
+    void refusedCount(int count) {
+        refusedCount = count;
     }
 
     void onVersion(long memberId, PeerVersion version) {

@@ -35,7 +35,10 @@ public interface Peers {
     /** The member's name and ID, for log lines. */
     String describe(long memberId);
 
-    /** The member's last report; null if its current process has sent none. */
+    /** How many running peers this member refuses for their {@linkplain OriginCheck origin}. */
+    int refusedCount();
+
+    /** The member's last report; null if its current process has sent none, or is refused. */
     PeerVersion version(long memberId);
 
     /** The highest feature level of what may be sent to the member. */

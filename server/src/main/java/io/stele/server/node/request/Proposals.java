@@ -82,7 +82,7 @@ final class Proposals {
 
     /** Proposes a request whose reply is awaited, or holds or fails it. */
     void propose(Envelope request, long nowNs) {
-        if (request.principal().isUser() && isLevelUncertain()) {
+        if (log.awaitsOrigin() || (request.principal().isUser() && isLevelUncertain())) {
             held.hold(request, ApiError.NO_LEADER, nowNs);
             return;
         }
@@ -113,7 +113,7 @@ final class Proposals {
 
     /** Proposes a request without waiting for its reply; the caller keeps the envelope. */
     boolean tryPropose(Envelope request) {
-        return refusal(request) == null && append(request) > 0;
+        return !log.awaitsOrigin() && refusal(request) == null && append(request) > 0;
     }
 
     /** The client's error for a negative {@link ProposeResult}. */

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *   <li>RECEIVING: the writer agent writes the chunks to a new file, which the checkpoint agent syncs part by part.
  *   <li>SYNCING: all chunks have arrived and are verified ({@link ReceivedState}); the agent syncs the rest.
  *   <li>INSTALLING: once no checkpoint is running, the snapshot is offered to Raft. If Raft accepts it,
- *       {@link SnapshotInstall} renames the new file over the old one.
+ *       {@link SnapshotInstall} puts the new file in the place of the old one.
  * </ol>
  *
  * <p>A crash before the rename leaves the old state; the received file is deleted at the next start.

@@ -14,9 +14,9 @@ import org.agrona.CloseHelper;
 /**
  * Installs a snapshot's state in place of the node's own.
  *
- * <p>The order is crash-safe: the new file is made durable, marked with the index at which it is installed, and renamed
- * atomically over the old one. Only then is the WAL reset. A start that finds the mark and an older WAL completes the
- * reset ({@link #logStartsOver}).
+ * <p>The order is crash-safe: the new file is made durable, marked with the index at which it is installed, and takes
+ * the place of the old one, which is {@linkplain SetAsideStates set aside}. Only then is the WAL reset. A start that
+ * finds the mark and an older WAL completes the reset ({@link #logStartsOver}).
  */
 public final class SnapshotInstall {
     private static final String PREFIX = "incoming";
@@ -26,6 +26,7 @@ public final class SnapshotInstall {
     private final UnaryOperator<PageStoreContext> pages;
     private final Supplier<KeyIndex> indices;
     private final MachineLimits limits;
+    private final SetAsideStates setAside;
     private long openedCount;
     private String openedName;
     private String pendingName;
@@ -37,7 +38,9 @@ public final class SnapshotInstall {
             FileStore bareFiles,
             UnaryOperator<PageStoreContext> pages,
             Supplier<KeyIndex> indices,
-            MachineLimits limits) {
+            MachineLimits limits,
+            SetAsideStates setAside) {
+        this.setAside = setAside;
         this.files = files;
         this.bareFiles = bareFiles;
         this.pages = pages;
@@ -82,6 +85,7 @@ public final class SnapshotInstall {
 
     /** Creates the store for an incoming snapshot. On a full disk it fails and leaves no file behind. */
     public PageStore openIncoming() {
+        setAside.onSnapshotBegun();
         openedName = PREFIX + ++openedCount;
         try {
             return PageStore.open(bareFiles, pages.apply(new PageStoreContext()).fileName(openedName));
@@ -115,9 +119,17 @@ public final class SnapshotInstall {
         pendingName = null;
     }
 
-    /** Renames the staged file over the closed page file, and opens it. */
-    OpenState installIncoming() {
-        files.rename(pendingName, new PageStoreContext().fileName());
+    boolean hasDivergedState() {
+        return setAside.hasDiverged();
+    }
+
+    /** Puts the staged file in the place of the closed page file, and opens it. An empty old state is not kept. */
+    OpenState installIncoming(boolean wasEmpty, boolean wasDiverged) {
+        if (wasEmpty && placeholderName == null) {
+            files.rename(pendingName, new PageStoreContext().fileName());
+        } else {
+            setAside.replacePages(pendingName, wasDiverged);
+        }
         pendingName = null;
         if (placeholderName != null) {
             files.delete(placeholderName);

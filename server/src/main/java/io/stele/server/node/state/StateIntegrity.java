@@ -51,7 +51,21 @@ public final class StateIntegrity {
         return agreementCount;
     }
 
+    boolean isDiverged() {
+        return metadata.isDiverged();
+    }
+
+    /** For a state that cannot be read. */
     public void fence(String why) {
+        fence(why, metadata::fence);
+    }
+
+    /** For a state whose digest differs from the majority's. */
+    public void fenceDiverged(String why) {
+        fence(why, metadata::fenceDiverged);
+    }
+
+    private void fence(String why, Runnable save) {
         if (fenced) {
             return;
         }
@@ -62,7 +76,7 @@ public final class StateIntegrity {
         fenced = true;
         long countBefore = fencedCount; // one thread writes
         fencedCount = countBefore + 1;
-        metadata.fence();
+        save.run();
     }
 
     /** Ends the fencing, after a snapshot has durably replaced the state. */

@@ -159,6 +159,7 @@ public final class StateStore implements StateView, AutoCloseable {
                 store.spaceCut(),
                 store.isConverting(),
                 store.pageCache().hasMissedLately(),
+                exchange.hasDivergedState(),
                 clock.nanoTime());
     }
 
@@ -229,11 +230,27 @@ public final class StateStore implements StateView, AutoCloseable {
     /** Replaces the state with the received snapshot. No checkpoint is in progress. */
     public void installSnapshot() {
         store.pageCache().abandonReads();
+        boolean wasEmpty = machine.appliedIndex() == 0;
+        if (integrity.isDiverged()) {
+            saveDivergedState();
+        }
         current.close();
-        adopt(exchange.installIncoming());
+        adopt(exchange.installIncoming(wasEmpty, integrity.isDiverged()));
         isInstallExpected = false;
         onReplaced.run();
         integrity.unfence(machine.appliedIndex());
+    }
+
+    /** The WAL is not set aside with the page file, so that file must hold the entries since the last checkpoint. */
+    private void saveDivergedState() {
+        try {
+            store.checkpoint();
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.CORRUPT && e.kind() != StorageException.Kind.NO_SPACE) {
+                throw e;
+            }
+            LOG.warn("the diverged state is kept only as of its last checkpoint: {}", e.getMessage());
+        }
     }
 
     public boolean isCheckpointing() {

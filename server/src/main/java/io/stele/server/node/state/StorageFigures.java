@@ -12,6 +12,7 @@ import io.stele.storage.file.DiskWrites;
  * @param releasedBytes that have become free for reuse since the page file was opened
  * @param cutBytes that have been returned to the file system since then
  * @param isConverting whether values of an older format may still have to be moved into extents
+ * @param hasDivergedState see {@link SetAsideStates#hasDiverged}
  * @param nowNs when the figures were taken
  */
 public record StorageFigures(
@@ -24,4 +25,5 @@ public record StorageFigures(
         long cutBytes,
         boolean isConverting,
         boolean isPageCacheCold,
+        boolean hasDivergedState,
         long nowNs) {}

@@ -1,0 +1,242 @@
+package io.stele.server.node.member;
+
+import io.stele.consensus.Message;
+import io.stele.consensus.MessageType;
+import io.stele.consensus.RaftStatus;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.StateMachine;
+import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.ClusterOrigin.Status;
+import java.util.concurrent.TimeUnit;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps apart members whose histories have different {@linkplain ClusterOrigin origins}, and lets the members of a new
+ * cluster agree on one.
+ *
+ * <ol>
+ *   <li>A new or restored data directory draws a provisional origin.
+ *   <li>A provisional follower saves its leader's origin before it accepts anything from that leader. Whichever member
+ *       has a leader's first entry therefore has its origin, and once that entry is committed, so has every later
+ *       leader.
+ *   <li>The leader then settles the origin. Until that, it proposes nothing, and a provisional member accepts only
+ *       empty entries. So every disk that holds a write has an origin that no longer changes.
+ *   <li>Such a member ignores a peer that has settled on another origin. It leads provisional peers, but neither
+ *       follows them nor votes for them.
+ * </ol>
+ *
+ * <p>A release without origins cannot store one. A cluster in which it has taken part has the legacy origin, which no
+ * bootstrap, restore or forced cluster of a later release has.
+ */
+public final class OriginCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginCheck.class);
+
+    private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Longer than the interval of handshakes, so a peer that runs stays counted. */
+    private static final long REFUSAL_AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    /**
+     * What a peer's handshake says.
+     *
+     * @param leaderTerm the term in which the peer leads; 0 if it does not
+     * @param isBlank whether it runs a release without origins, and shows no sign of a history
+     */
+    record Report(long bootId, ClusterOrigin origin, long leaderTerm, boolean isBlank) {}
+
+    private record Refusal(long heardNs, long loggedNs) {}
+
+    private final MemberMetadata metadata;
+    private final RaftStatus raft;
+    private final PeerRegistry peers;
+    private final Long2ObjectHashMap<Report> reports = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Refusal> refusals = new Long2ObjectHashMap<>();
+    private ClusterOrigin announced;
+    private long announcedLeaderTerm;
+
+    OriginCheck(MemberMetadata metadata, RaftStatus raft, PeerRegistry peers) {
+        this.metadata = metadata;
+        this.raft = raft;
+        this.peers = peers;
+        announced = metadata.origin();
+    }
+
+    /** Whether the peer's current process has shown an origin with which this member may work. */
+    public boolean isAdmitted(long memberId) {
+        return peers.version(memberId) != null;
+    }
+
+    public boolean isRefused(long memberId) {
+        return refusals.containsKey(memberId);
+    }
+
+    /** Whether the peer's state may replace this member's. */
+    public boolean sharesOrigin(long memberId) {
+        return isAdmitted(memberId)
+                && metadata.origin().matches(reports.get(memberId).origin());
+    }
+
+    /** Whether Raft may see a message of an admitted peer. A provisional member first saves its leader's origin. */
+    public boolean accept(Message message) {
+        boolean isFromLeader = message.type() == MessageType.APPEND || message.type() == MessageType.HEARTBEAT;
+        if (!metadata.origin().isProvisional()) {
+            boolean isFromCandidate = message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE;
+            return !(isFromLeader || isFromCandidate) || sharesOrigin(message.from());
+        }
+        if (!isFromLeader || message.term() < raft.term()) {
+            return true;
+        }
+        Report leader = reports.get(message.from());
+        if (leader.origin().isProvisional() && (leader.leaderTerm() != message.term() || hasCommand(message))) {
+            return false; // the message has overtaken the leader's handshake
+        }
+        change(leader.origin());
+        return true;
+    }
+
+    private static boolean hasCommand(Message message) {
+        for (int i = 0; i < message.entryCount(); i++) {
+            if (message.entries().get(i).type() != StateMachine.NOOP) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Settles a new leader's origin when it can. Returns whether the peers need a new handshake at once. */
+    boolean advance() {
+        if (metadata.origin().isProvisional() && raft.hasCommittedInTerm()) {
+            change(metadata.origin().with(leadsLegacyPeer() ? Status.LEGACY : Status.SETTLED));
+        }
+        ClusterOrigin origin = metadata.origin();
+        long leaderTerm = origin.isProvisional() && raft.isLeader() ? raft.term() : 0;
+        boolean isNews = !origin.equals(announced) || leaderTerm != announcedLeaderTerm;
+        announced = origin;
+        announcedLeaderTerm = leaderTerm;
+        return isNews;
+    }
+
+    private boolean leadsLegacyPeer() {
+        for (long memberId : raft.membership().memberIds()) {
+            Report report = reports.get(memberId);
+            if (report != null && report.origin().isLegacy() && raft.matchIndex(memberId) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the admitted peer's origin can still change, so that handshakes should go on. */
+    boolean isProvisional(long memberId) {
+        return reports.get(memberId).origin().isProvisional();
+    }
+
+    /** Returns false if the rest of the handshake must be ignored. */
+    boolean onReport(long memberId, Report report, long nowNs) {
+        Report before = reports.get(memberId);
+        boolean isOvertaken =
+                before != null && before.bootId() == report.bootId() && stage(before.origin()) > stage(report.origin());
+        if (isOvertaken) {
+            return false;
+        }
+        reports.put(memberId, report);
+        if (hasLegacyMember(memberId, report)) {
+            change(metadata.origin().with(Status.LEGACY));
+        }
+        if (isForeign(report.origin()) && !report.isBlank()) {
+            refuse(memberId, report.origin(), nowNs);
+            return false;
+        }
+        refusals.remove(memberId);
+        return true;
+    }
+
+    /** The status of a running member changes only in this order. */
+    private static int stage(ClusterOrigin origin) {
+        return switch (origin.status()) {
+            case PROVISIONAL -> 0;
+            case SETTLED -> 1;
+            case LEGACY -> 2;
+        };
+    }
+
+    /**
+     * Whether the report shows that an older release has joined this cluster, or that a member was rolled back to one.
+     */
+    private boolean hasLegacyMember(long memberId, Report report) {
+        if (metadata.origin().status() != Status.SETTLED || !report.origin().isLegacy()) {
+            return false;
+        }
+        return metadata.origin().matches(report.origin())
+                || (metadata.featureLevel() < FeatureLevel.CLUSTER_ORIGIN
+                        && (report.isBlank() || metadata.peerIncarnation(memberId) > 0));
+    }
+
+    private boolean isForeign(ClusterOrigin other) {
+        return !metadata.origin().isProvisional()
+                && !other.isProvisional()
+                && !metadata.origin().matches(other);
+    }
+
+    /**
+     * A peer remembers an earlier disk of this member. This member then belongs to that peer's cluster, and must not
+     * help other empty members to start a new one. Call once it has a vote floor.
+     */
+    void onRecognizedBy(long memberId) {
+        ClusterOrigin origin = reports.get(memberId).origin();
+        if (metadata.origin().isProvisional() && !origin.isProvisional()) {
+            change(origin);
+        }
+    }
+
+    private void change(ClusterOrigin origin) {
+        if (origin.equals(metadata.origin())) {
+            return;
+        }
+        metadata.saveOrigin(origin);
+        if (!origin.isProvisional()) {
+            LOG.info("the cluster's origin is {}", origin);
+        }
+        reports.forEachLong((memberId, report) -> {
+            if (isForeign(report.origin())) {
+                peers.onRefused(memberId);
+            }
+        });
+    }
+
+    private void refuse(long memberId, ClusterOrigin other, long nowNs) {
+        peers.onRefused(memberId);
+        Refusal before = refusals.get(memberId);
+        boolean logs = before == null || nowNs - before.loggedNs() >= LOG_INTERVAL_NS;
+        refusals.put(memberId, new Refusal(nowNs, logs ? nowNs : before.loggedNs()));
+        if (logs) {
+            LOG.error(
+                    "cluster origin mismatch: refusing member {}, whose data has origin {}; this member's has origin"
+                            + " {}. One side was bootstrapped or restored anew, for example on empty disks. Both keep"
+                            + " their data. Stop the members whose data you do not want, move their data directories"
+                            + " away, and follow 'Members refuse each other' in docs/recovery.md",
+                    peers.describe(memberId),
+                    other,
+                    metadata.origin());
+        }
+    }
+
+    /** Forgets peers that have gone silent or were removed. */
+    void expire(long nowNs) {
+        for (var each = refusals.values().iterator(); each.hasNext(); ) {
+            if (nowNs - each.next().heardNs() >= REFUSAL_AGE_NS_MAX) {
+                each.remove();
+            }
+        }
+        for (var each = reports.keySet().iterator(); each.hasNext(); ) {
+            long memberId = each.nextLong();
+            if (!isAdmitted(memberId) && !peers.knows(memberId)) {
+                each.remove();
+            }
+        }
+        peers.refusedCount(refusals.size());
+    }
+}

@@ -1,0 +1,144 @@
+package io.stele.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.directory.SnapshotSalvage;
+import io.stele.server.node.SimCluster.Member;
+import io.stele.server.node.snapshot.SnapshotRestore;
+import io.stele.server.node.state.SetAsideStates;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.transport.peer.sim.SimPeerFaults;
+import io.stele.transport.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Members with the same names, addresses and cluster ID, whose histories may differ. */
+final class ClusterOriginTest {
+    private static final int NEW = FeatureLevel.CURRENT;
+    private static final int OLD = FeatureLevel.CLUSTER_ORIGIN - 1;
+
+    @AutoClose
+    private SimCluster cluster;
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void shouldKeepTheSurvivorApartFromEmptiedMembers(boolean wasOld, boolean isStillOld) {
+        start(member -> member.featureLevel = wasOld ? OLD : NEW);
+        Member survivor = cluster.leader();
+        long clusterId = survivor.node.identity().clusterId();
+        cluster.members.forEach(Member::kill);
+        for (Member emptied : cluster.others(survivor)) {
+            emptied.disk.names().forEach(emptied.disk::lose);
+            emptied.featureLevel = NEW;
+            emptied.start();
+        }
+        for (int i = 0; i < 30; i++) {
+            assertEquals("ok", cluster.leader().putNow("new" + i, "v"));
+        }
+        cluster.others(survivor).forEach(Member::restart);
+        survivor.featureLevel = isStillOld ? OLD : NEW;
+        survivor.start();
+        cluster.rounds(5000);
+
+        assertEquals(clusterId, cluster.leader().node.identity().clusterId());
+        assertEquals(0, survivor.node.raft().leaderId());
+        cluster.members.forEach(Member::kill);
+        cluster.forcesNew = true;
+        survivor.start();
+        assertEquals("v", survivor.getNow("old", false));
+        assertEquals("none", survivor.getNow("new0", false));
+    }
+
+    @Test
+    void shouldDrawANewOriginForAForcedCluster() {
+        start(member -> {});
+        Member forced = cluster.leader();
+        ClusterOrigin before = origin(forced);
+        cluster.members.forEach(member -> assertEquals(before, origin(member)));
+        cluster.forcesNew = true;
+        forced.restart();
+        assertEquals(ClusterOrigin.Status.SETTLED, origin(forced).status());
+        assertFalse(origin(forced).matches(before));
+    }
+
+    @Test
+    void shouldStayOneClusterThroughARollbackAndAnUpgrade() {
+        start(member -> member.featureLevelMax = OLD);
+        for (int level : new int[] {OLD, NEW}) {
+            for (Member member : cluster.members) {
+                member.featureLevel = level;
+                member.restart();
+                cluster.untilReady(member);
+                assertEquals("ok", member.putNow("k", member.name));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"m1", "m2", "m3", "m1 m2", "m1 m3", "m2 m3"})
+    void shouldBootstrapTogetherWithAnOlderRelease(String oldMembers) {
+        start(member -> member.featureLevel = oldMembers.contains(member.name) ? OLD : NEW);
+        for (Member member : cluster.members) {
+            member.featureLevel = NEW;
+            member.restart();
+            assertEquals("v", member.getNow("old", false));
+        }
+    }
+
+    /** Two disks go back to old images, which have the cluster's origin, and outvote the third. */
+    @Test
+    void shouldSetAsideWritesThatTheMajorityHasLost(@TempDir Path directory) throws IOException {
+        start(member -> {});
+        cluster.expectsFences = true;
+        Member survivor = cluster.leader();
+        List<Member> reverted = cluster.others(survivor);
+        List<SimDisk> images =
+                reverted.stream().map(member -> member.disk.copy()).toList();
+        assertEquals("ok", survivor.putNow("lost", "v"));
+        cluster.members.forEach(Member::stop);
+        for (int i = 0; i < images.size(); i++) {
+            SimDisk disk = reverted.get(i).disk;
+            disk.names().forEach(disk::lose);
+            for (String name : images.get(i).names()) {
+                disk.replace(name, images.get(i).bytes(name));
+            }
+            reverted.get(i).start();
+        }
+        assertEquals("ok", cluster.leader().putNow("old", "changed"));
+        survivor.start();
+        cluster.until("repaired", () -> survivor.node.fencedCount() > 0 && !survivor.node.isFenced());
+        assertEquals("none", survivor.getNow("lost", false));
+        assertTrue(survivor.node.state().storageFigures().hasDivergedState());
+
+        Path kept = Files.write(directory.resolve("kept"), survivor.disk.durableBytes(SetAsideStates.FIRST_DIVERGED));
+        SnapshotSalvage.write(kept, directory.resolve("snapshot"));
+        try (SnapshotReader snapshot = SnapshotReader.stream(directory.resolve("snapshot"))) {
+            SnapshotRestore restore = new SnapshotRestore(snapshot, ClusterConfig.alone("m", "t"), "m", 0, false);
+            assertEquals(2, restore.into(directory.resolve("restored")).keyCount());
+        }
+    }
+
+    private void start(Consumer<Member> setUp) {
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, setUp);
+        assertEquals("ok", cluster.leader().putNow("old", "v"));
+        cluster.rounds(500);
+    }
+
+    private static ClusterOrigin origin(Member member) {
+        return member.node.superblock().origin();
+    }
+}

@@ -1,0 +1,42 @@
+package io.stele.simulator.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.simulator.Violation;
+import io.stele.simulator.identity.IdentitySimulation.Releases;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** {@code -Dstele.identity.seeds=N} runs more seeds. */
+final class IdentitySimulationTest {
+    private static final int SEEDS = Integer.getInteger("stele.identity.seeds", 12);
+    private static final long FIRST = Long.getLong("stele.sim.seedOffset", 0);
+    private static final int WITHOUT_ORIGINS = FeatureLevel.CLUSTER_ORIGIN - 1;
+
+    @Test
+    void shouldNeverEraseTheLastCopyOfAWrite() {
+        assertTrue(countSplits(new Releases(FeatureLevel.CURRENT, FeatureLevel.CURRENT)) > 0);
+    }
+
+    @Test
+    void shouldProtectAClusterThatAnOlderReleaseBootstrapped() {
+        assertTrue(countSplits(new Releases(WITHOUT_ORIGINS, FeatureLevel.CURRENT)) > 0);
+    }
+
+    @Test
+    void shouldFindTheLossWithoutOrigins() {
+        Violation found =
+                assertThrows(Violation.class, () -> countSplits(new Releases(WITHOUT_ORIGINS, WITHOUT_ORIGINS)));
+        assertEquals("last copy", found.check(), found.getMessage());
+    }
+
+    /** How many seeds end with a second cluster beside the first. */
+    private static long countSplits(Releases releases) {
+        return LongStream.range(FIRST, FIRST + SEEDS)
+                .filter(seed -> IdentitySimulation.run(seed, releases))
+                .count();
+    }
+}
