@@ -15,23 +15,24 @@ final class FollowerRole {
     private final RaftState raft;
     private final RaftConfig config;
     private final RaftLog log;
-    private final Jitter jitter;
+    private final ElectionTimer timer;
     private final ForwardedReads reads;
-    private long ticks;
-    private int elapsed;
-    private int timeout;
+
     private long matched; // the last index known to match the log of this term's leader
     private long acked;
     private boolean wantsAck;
-    private boolean leaderHasStopped;
 
     FollowerRole(RaftState raft) {
         this.raft = raft;
         this.config = raft.config();
         this.log = raft.log();
-        this.jitter = new Jitter(config.seed() ^ config.memberId());
+        Jitter jitter = new Jitter(config.seed() ^ config.memberId());
         this.reads = new ForwardedReads(config.readsMax(), jitter.next() >>> 2);
-        drawTimeout();
+        this.timer = new ElectionTimer(config, jitter);
+    }
+
+    ElectionTimer timer() {
+        return timer;
     }
 
     // Role changes
@@ -41,80 +42,32 @@ final class FollowerRole {
         matched = 0;
         acked = 0;
         wantsAck = false;
-        elapsed = 0;
-        leaderHasStopped = false;
-        drawTimeout();
+        timer.reset();
         dropReads(reads.count());
-    }
-
-    private void drawTimeout() {
-        timeout = config.electionTicks() + jitter.below(config.electionTicks());
     }
 
     // Time
 
     void tick() {
-        ticks++;
-        elapsed++;
-        dropReads(reads.begunBy(ticks - config.electionTicks()));
-        if (elapsed >= timeout && raft.mayCampaign()) {
-            elapsed = 0;
+        boolean isSaving = !raft.outbox().isHardStateDurable();
+        timer.tick(isSaving);
+        if (isSaving) {
+            return;
+        }
+        reads.repeatIfBegunBy(raft.ticks() - timer.baseTicks());
+        // Each pre-vote that a member grants defers its own campaign, so those requests must pause.
+        boolean repeats = raft.role() == Role.CANDIDATE || (raft.role() == Role.PRE_CANDIDATE && timer.isFresh());
+        if (timer.isDue() && raft.mayCampaign()) {
             raft.campaign(false);
-        } else if (raft.role() != Role.FOLLOWER && isFresh() && elapsed % config.heartbeatTicks() == 0) {
+        } else if (repeats && timer.elapsed() % config.heartbeatTicks() == 0) {
             raft.resendVoteRequests();
         }
-    }
-
-    private void onContact() {
-        elapsed = 0;
-        if (leaderHasStopped) {
-            leaderHasStopped = false;
-            drawTimeout();
-        }
-    }
-
-    /** Whether this member heard from the leader so recently that it must ignore vote requests. */
-    boolean hasRecentLeaderContact() {
-        return raft.leaderId() != 0 && !leaderHasStopped && elapsed < config.electionTicks();
-    }
-
-    /** The leader's process appears to have exited, so a single missed heartbeat starts an election. */
-    void onLeaderStopped() {
-        leaderHasStopped = true;
-        timeout = Math.min(timeout, config.heartbeatTicks() + 1);
-    }
-
-    /** Ticks since the election timer was last reset. */
-    int silentTicks() {
-        return elapsed;
-    }
-
-    /** Resets the election timer after granting a vote. */
-    void restartTimer() {
-        elapsed = 0;
-    }
-
-    /**
-     * Delays this member's campaign after it grants a pre-vote. The delay is short, so that a rival cannot block it.
-     */
-    void deferCampaign() {
-        timeout = Math.max(timeout, elapsed + graceTicks());
-    }
-
-    /** The time allowed for an uncontested campaign. */
-    private int graceTicks() {
-        return config.electionTicks() / 2;
-    }
-
-    /** Whether this member's campaign is recent enough that it may still succeed. */
-    boolean isFresh() {
-        return elapsed <= graceTicks();
     }
 
     // Messages from the leader
 
     void onAppend(Message message) {
-        onContact();
+        timer.onLeader();
         long previous = message.logIndex();
         if (raft.membership().isEmpty()) {
             raft.send(MessageType.APPEND_REPLY, message.from())
@@ -183,9 +136,11 @@ final class FollowerRole {
     }
 
     void onHeartbeat(Message message) {
-        onContact();
+        timer.onLeader();
+        timer.roundTripTicks(message.hint());
         raft.commitTo(Math.min(message.commit(), matched));
         raft.send(MessageType.HEARTBEAT_REPLY, message.from())
+                .log(raft.syncTicks() + 1, raft.diskTicks() + 1)
                 .round(message.round())
                 .commit(log.committed())
                 .hint(raft.electionPriority() == ElectionPriority.INELIGIBLE ? Message.INELIGIBLE : 0)
@@ -234,16 +189,19 @@ final class FollowerRole {
     }
 
     boolean wantsFlush() {
-        return wantsAck || reads.wantsAttempt();
+        return (wantsAck || reads.wantsAttempt()) && raft.outbox().isHardStateDurable();
     }
 
     void flush() {
+        if (!wantsFlush()) {
+            return;
+        }
         if (wantsAck) {
             wantsAck = false;
             acknowledge();
         }
         if (reads.wantsAttempt()) {
-            raft.send(MessageType.READ, raft.leaderId()).round(reads.begin(ticks));
+            raft.send(MessageType.READ, raft.leaderId()).round(reads.begin(raft.ticks()));
         }
     }
 

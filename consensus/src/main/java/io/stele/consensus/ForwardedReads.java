@@ -15,7 +15,8 @@ final class ForwardedReads {
     private long lastAttempt;
     private long[] requestIds = new long[16];
     private long[] attempts = new long[16];
-    private long[] begunTicks = new long[16];
+    private long lastAttemptTicks;
+    private boolean repeats;
     private int count;
     private int begun; // [0, begun) have an attempt, [begun, count) do not yet
 
@@ -33,22 +34,22 @@ final class ForwardedReads {
             int capacity = Math.min(countMax, 2 * count);
             requestIds = Arrays.copyOf(requestIds, capacity);
             attempts = Arrays.copyOf(attempts, capacity);
-            begunTicks = Arrays.copyOf(begunTicks, capacity);
         }
         requestIds[count++] = requestId;
         return true;
     }
 
     boolean wantsAttempt() {
-        return begun < count;
+        return begun < count || (repeats && count > 0);
     }
 
     /** Begins an attempt for all reads that wait without one; returns its id. */
     long begin(long nowTicks) {
         lastAttempt++;
+        lastAttemptTicks = nowTicks;
+        repeats = false;
         for (; begun < count; begun++) {
             attempts[begun] = lastAttempt;
-            begunTicks[begun] = nowTicks;
         }
         return lastAttempt;
     }
@@ -65,13 +66,9 @@ final class ForwardedReads {
         return confirmed;
     }
 
-    /** How many of the oldest reads have waited since {@code tick} or longer. */
-    int begunBy(long tick) {
-        int old = 0;
-        while (old < begun && begunTicks[old] <= tick) {
-            old++;
-        }
-        return old;
+    /** Asks for another attempt if the last one is that old and unanswered. A late reply to it still counts. */
+    void repeatIfBegunBy(long tick) {
+        repeats = begun > 0 && lastAttemptTicks <= tick;
     }
 
     int count() {
@@ -85,7 +82,7 @@ final class ForwardedReads {
     void removeOldest(int removed) {
         System.arraycopy(requestIds, removed, requestIds, 0, count - removed);
         System.arraycopy(attempts, removed, attempts, 0, count - removed);
-        System.arraycopy(begunTicks, removed, begunTicks, 0, count - removed);
+
         count -= removed;
         begun = Math.max(0, begun - removed);
     }

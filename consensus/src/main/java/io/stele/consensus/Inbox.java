@@ -7,7 +7,7 @@ final class Inbox {
 
     Inbox(RaftState raft) {
         this.raft = raft;
-        termRules = new TermRules(raft, raft.follower());
+        termRules = new TermRules(raft, raft.timer());
     }
 
     void step(Message message) {
@@ -21,7 +21,7 @@ final class Inbox {
                 }
                 termRules.replyToVote(message);
             }
-            case PRE_VOTE_REPLY, VOTE_REPLY -> stepAsCandidate(message);
+            case PRE_VOTE_REPLY, VOTE_REPLY -> raft.candidate().onReply(message);
             case APPEND, HEARTBEAT -> stepAsFollower(message);
             case APPEND_REPLY, HEARTBEAT_REPLY, READ, TRANSFER -> {
                 if (raft.role() == Role.LEADER) {
@@ -39,12 +39,6 @@ final class Inbox {
                     raft.succeed(message.from());
                 }
             }
-        }
-    }
-
-    private void stepAsCandidate(Message message) {
-        if (raft.role() == Role.PRE_CANDIDATE || raft.role() == Role.CANDIDATE) {
-            raft.candidate().onReply(message);
         }
     }
 

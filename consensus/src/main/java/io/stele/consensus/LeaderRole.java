@@ -23,6 +23,7 @@ final class LeaderRole {
     private final RaftLog log;
     private final ProgressTable progress;
     private final Replicator replicator;
+    private final ClusterPace pace;
     private final Transfer transfer;
     private final UncommittedWindow window;
     private final ReadQueue reads;
@@ -39,7 +40,8 @@ final class LeaderRole {
         this.log = raft.log();
         this.progress = new ProgressTable(config.inflightMessagesMax(), config.inflightBytesMax());
         this.replicator = new Replicator(raft, progress);
-        this.transfer = new Transfer(raft);
+        this.pace = new ClusterPace(raft, progress);
+        this.transfer = new Transfer(raft, pace);
         this.window = new UncommittedWindow(config.uncommittedEntriesMax(), config.uncommittedBytesMax());
         this.reads = new ReadQueue(config.readsMax());
         MembershipChange leave = MembershipChange.leave();
@@ -98,7 +100,7 @@ final class LeaderRole {
     void transferTo(long target) {
         Progress member = progress.get(target);
         if (member != null && !member.isLearner() && target != config.memberId()) {
-            transfer.begin(target);
+            transfer.begin(member);
             transfer.advance(progress);
             replicator.wake();
         }
@@ -106,6 +108,10 @@ final class LeaderRole {
 
     Transfer transfer() {
         return transfer;
+    }
+
+    ClusterPace pace() {
+        return pace;
     }
 
     ProgressTable progress() {
@@ -135,7 +141,7 @@ final class LeaderRole {
         for (int i = 0; i < progress.count(); i++) {
             progress.at(i).tick();
         }
-        if (checkElapsed >= config.electionTicks()) {
+        if (checkElapsed >= raft.timer().baseTicks()) {
             checkElapsed = 0;
             if (config.checkQuorum() && !quorumIsAlive()) {
                 raft.becomeFollower(raft.term(), 0);
@@ -175,7 +181,9 @@ final class LeaderRole {
             if (member.memberId() == config.memberId()) {
                 member.onOwnRound(round);
             } else {
+                member.roundTrip().onSent(round, raft.ticks());
                 raft.send(MessageType.HEARTBEAT, member.memberId())
+                        .hint(member.roundTrip().ticks())
                         .commit(Math.min(member.match(), log.committed()))
                         .round(round);
             }
@@ -201,6 +209,10 @@ final class LeaderRole {
         Progress member = progress.get(message.from());
         if (member != null) {
             replicator.onHeartbeatReply(member, message);
+            member.onDiskReport(message.logIndex() - 1, message.logTerm() - 1);
+            if (member.roundTrip().onReply(message.round(), raft.ticks())) {
+                pace.onRoundTrip();
+            }
             onEligibility(member, message.hint() != Message.INELIGIBLE);
             confirmReads();
         }

@@ -14,6 +14,15 @@ public interface Leadership extends RaftStatus {
      */
     long successor(LongPredicate isReachable);
 
+    /**
+     * How long a write would wait for disks if this peer led: for its own, or for the fsyncs of the fastest quorum that
+     * answers. {@code Long.MAX_VALUE} if there is no such quorum, or this member does not lead.
+     */
+    long writeTicksUnder(long peerId);
+
+    /** Sets what an fsync takes here, and the longest of a write's waits for the disk. Followers tell their leader. */
+    void diskDelay(long syncTicks, long diskTicks);
+
     /** Becomes a follower without a leadership transfer. */
     void stepDown();
 

@@ -14,8 +14,8 @@ import org.agrona.DirectBuffer;
  *   APPEND           previous      its term leader's .        .      answer     entries after logIndex
  *   APPEND_REPLY     acknowledged  .        .        .        .      .          .
  *     refused        of the append hint's   .        see below where  refused    .
- *   HEARTBEAT        .             .        safe     round    .      .          .
- *   HEARTBEAT_REPLY  .             .        member's round    below  unfit      .
+ *   HEARTBEAT        .             .        safe     round    below  .          .
+ *   HEARTBEAT_REPLY  fsync time    disk's   member's round    below  unfit      .
  *   SNAPSHOT         at least this its term .        .        .      .          .
  *   READ             .             .        .        attempt  .      .          .
  *   READ_REPLY       read index    .        .        attempt  .      refused    .
@@ -27,6 +27,9 @@ import org.agrona.DirectBuffer;
  *
  * <p>Hint 1 in a HEARTBEAT_REPLY says that the member would not campaign, see {@link ElectionPriority#INELIGIBLE}.
  * Releases before 0.4.0 neither send nor read it.
+ *
+ * <p>The hint of a HEARTBEAT is the round trip to its receiver, in ticks. The two times in a HEARTBEAT_REPLY are those
+ * of {@link Leadership#diskDelay}, plus 1. Releases up to 0.5.0 send 0 in all three, and do not read them.
  *
  * <p>Round 1 in a refused APPEND_REPLY says that the member has no configuration and needs a snapshot, because no entry
  * holds a cluster's first configuration. Round 2 in any APPEND_REPLY says that the member has lost entries that it may
@@ -113,6 +116,12 @@ public final class Message {
         entryCount++;
         entries.add(logIndex + entryCount, entryTerm, newEntryType, buffer, offset, length);
         return this;
+    }
+
+    /** For an incoming APPEND whose entries cannot be taken yet. The leader sends them again. */
+    public void dropEntries() {
+        entryCount = 0;
+        entries.clear();
     }
 
     public MessageType type() {

@@ -2,8 +2,15 @@ package io.stele.consensus;
 
 import io.stele.consensus.log.RaftLog;
 
-/** Collects what the core has for the node, and hands it out as one {@link Ready} at a time. */
+/**
+ * Collects what the core has for the node, and hands it out as one {@link Ready} at a time. Messages stay here until
+ * the term and vote are durable.
+ */
 final class Outbox {
+    /** Messages that wait for a disk that may hang. Later ones are lost, as Raft allows. */
+    private static final int HELD_MAX = 256;
+
+    private final Message lost = new Message();
     private final RaftState raft;
     private final RaftConfig config;
     private final RaftLog log;
@@ -13,6 +20,8 @@ final class Outbox {
     private MessageList messages = new MessageList();
     private long durableTerm;
     private long durableVote;
+    private long savingTerm;
+    private long savingVote;
     private Role reportedRole;
     private long reportedTerm;
     private long reportedLeaderId;
@@ -24,10 +33,12 @@ final class Outbox {
         this.membership = membership;
         this.durableTerm = raft.term();
         this.durableVote = raft.vote();
+        this.savingTerm = durableTerm;
+        this.savingVote = durableVote;
     }
 
     Message nextMessage() {
-        return messages.next();
+        return messages.count() >= HELD_MAX && !isHardStateDurable() ? lost : messages.next();
     }
 
     void confirmRead(long requestId, long reader, long readIndex) {
@@ -52,9 +63,9 @@ final class Outbox {
     }
 
     boolean hasWork() {
-        return !isHardStateDurable()
+        return hardStateChanged()
                 || log.hasUnstable()
-                || messages.count() > 0
+                || (messages.count() > 0 && isHardStateDurable())
                 || log.applicable(config.applyingEntriesMax()) > log.applying()
                 || !ready.readIds.isEmpty()
                 || !ready.droppedReads.isEmpty()
@@ -63,7 +74,9 @@ final class Outbox {
     }
 
     Ready take() {
-        ready.hardStateChanged = !isHardStateDurable();
+        ready.hardStateChanged = hardStateChanged();
+        savingTerm = raft.term();
+        savingVote = raft.vote();
         ready.term = raft.term();
         ready.vote = raft.vote();
         ready.snapshotIndex = log.pendingSnapshotIndex();
@@ -72,9 +85,11 @@ final class Outbox {
         ready.lostFrom = log.lostFrom();
         ready.entries = log.unstableEntries();
         ready.logEpoch = log.epoch();
-        MessageList filled = messages;
-        messages = ready.messages;
-        ready.messages = filled;
+        if (isHardStateDurable()) {
+            MessageList filled = messages;
+            messages = ready.messages;
+            ready.messages = filled;
+        }
         ready.committedFrom = log.applying() + 1;
         ready.committedTo = Math.max(log.applying(), log.applicable(config.applyingEntriesMax()));
         log.markApplyingTo(ready.committedTo);
@@ -83,22 +98,32 @@ final class Outbox {
         reportedTerm = raft.term();
         reportedLeaderId = raft.leaderId();
         ready.membershipChanged = membership.takeChanged();
-        for (int i = 0; i < filled.count(); i++) {
-            raft.trace().onSend(filled.get(i));
+        for (int i = 0; i < ready.messages.count(); i++) {
+            raft.trace().onSend(ready.messages.get(i));
         }
         return ready;
     }
 
-    /** The batch is done. Returns whether it made a new term or vote durable. */
-    boolean advance() {
+    /** The batch is done. */
+    void advance() {
         ready.messages.clear();
         ready.readIds.clear();
         ready.readIndices.clear();
         ready.droppedReads.clear();
         log.onUnstableWritten();
-        durableTerm = ready.term;
-        durableVote = ready.vote;
-        return ready.hardStateChanged;
+    }
+
+    /** Returns whether this report ends the wait for the current term and vote. */
+    boolean onHardStateDurable(long term, long vote) {
+        assert term >= durableTerm && term <= raft.term() : "term " + term + " is reported durable out of order";
+        boolean wasDurable = isHardStateDurable();
+        durableTerm = term;
+        durableVote = vote;
+        return !wasDurable && isHardStateDurable();
+    }
+
+    private boolean hardStateChanged() {
+        return raft.term() != savingTerm || raft.vote() != savingVote;
     }
 
     boolean isHardStateDurable() {

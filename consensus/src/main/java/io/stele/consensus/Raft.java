@@ -24,12 +24,12 @@ import org.agrona.ExpandableArrayBuffer;
  *   }
  * </pre>
  *
- * <p>Appending, making durable and applying are three steps. {@code advance()} confirms that the hard state is durable,
- * the messages are sent and the entries are appended, not that they are durable; that is reported later by
- * {@link #onDurable}, and everything that depends on it (the leader's own count, a follower's acknowledgement,
- * applying) waits for it in here. So the node cannot send too early.
+ * <p>Appending, making durable and applying are three steps. {@code advance()} confirms that the messages are sent and
+ * the entries are appended, not that they are durable; that is reported later by {@link #onDurable}, and everything
+ * that depends on it (the leader's own count, a follower's acknowledgement, applying) waits for it in here. So the node
+ * cannot send too early.
  *
- * <p>A member that is the only voter leads from its first batch on.
+ * <p>A member that is the only voter leads as soon as its vote is durable.
  *
  * <p>The core does not retry: proposals and reads may be lost when the leader changes. Reads are reported as dropped; a
  * proposal's outcome is known when its index is applied (it is lost when the entry there has another term).
@@ -86,11 +86,7 @@ public final class Raft implements Leadership, Proposer {
 
     public void tick() {
         assert !readyTaken;
-        if (isLeader()) {
-            leader.tick();
-        } else {
-            follower.tick();
-        }
+        state.tick();
     }
 
     /** Processes a message. Throws, leaving the core unchanged, on one that no correct member sends. */
@@ -192,6 +188,11 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
+    public void diskDelay(long syncTicks, long diskTicks) {
+        state.diskDelay(syncTicks, diskTicks);
+    }
+
+    @Override
     public void stepDown() {
         assert !readyTaken;
         if (isLeader()) {
@@ -200,6 +201,14 @@ public final class Raft implements Leadership, Proposer {
     }
 
     // In: results of earlier batches
+
+    /** This term and vote are durable. Reports come in order, and may repeat or leave out a state. */
+    public void onHardStateDurable(long term, long vote) {
+        assert !readyTaken;
+        if (outbox.onHardStateDurable(term, vote)) {
+            state.candidate().onOwnVoteDurable();
+        }
+    }
 
     /**
      * All entries up to an index are durable.
@@ -242,6 +251,7 @@ public final class Raft implements Leadership, Proposer {
         } else if (state.role() != Role.FOLLOWER) {
             state.becomeFollower(state.term(), 0);
         }
+        state.candidate().withdraw();
         log.restore(logIndex, logTerm);
         membership.restore(membershipThen);
         follower.onSnapshotInstalled();
@@ -276,7 +286,7 @@ public final class Raft implements Leadership, Proposer {
     public void onPeerStopped(long peerId) {
         assert !readyTaken;
         if (state.role() == Role.FOLLOWER && state.leaderId() == peerId) {
-            follower.onLeaderStopped();
+            state.timer().onLeaderStopped();
         } else if (isLeader()) {
             leader.onPeerStopped(peerId);
         }
@@ -321,13 +331,11 @@ public final class Raft implements Leadership, Proposer {
         return outbox.take();
     }
 
-    /** The batch is done: hard state synced, snapshot installed, entries appended, messages sent. */
+    /** The batch is done:  snapshot installed, entries appended, messages sent. */
     public void advance() {
         assert readyTaken;
         readyTaken = false;
-        if (outbox.advance() && state.role() == Role.CANDIDATE) {
-            state.candidate().onOwnVoteDurable();
-        }
+        outbox.advance();
     }
 
     // State, for the node
@@ -387,7 +395,9 @@ public final class Raft implements Leadership, Proposer {
 
     @Override
     public int leaderSilentTicks() {
-        return state.role() == Role.FOLLOWER && state.leaderId() != 0 ? follower.silentTicks() : 0;
+        return state.role() == Role.FOLLOWER && state.leaderId() != 0
+                ? state.timer().elapsed()
+                : 0;
     }
 
     /** The epoch of what the last batch has appended; see {@link #onDurable}. */
@@ -404,7 +414,8 @@ public final class Raft implements Leadership, Proposer {
     public boolean isLed() {
         return isLeader()
                 ? leader.hasCommittedInTerm()
-                : state.leaderId() != 0 && leaderSilentTicks() < 2 * config.electionTicks();
+                : state.leaderId() != 0
+                        && leaderSilentTicks() < 2 * state.timer().baseTicks();
     }
 
     @Override
@@ -421,12 +432,26 @@ public final class Raft implements Leadership, Proposer {
     public boolean isTransferring() {
         return isLeader()
                 ? leader.transfer().isUnderWay()
-                : state.isInTransferElection() && follower.silentTicks() < config.electionTicks();
+                : state.isInTransferElection()
+                        && (state.role() == Role.CANDIDATE
+                                || state.timer().elapsed() < state.timer().baseTicks());
     }
 
     @Override
     public long successor(LongPredicate isReachable) {
         return isLeader() ? leader.successor(isReachable) : 0;
+    }
+
+    @Override
+    public long writeTicksUnder(long peerId) {
+        Progress member = isLeader() ? leader.progress().get(peerId) : null;
+        return member == null ? Long.MAX_VALUE : leader.pace().writeTicksUnder(member);
+    }
+
+    @Override
+    public long replyTimeoutTicks(long peerId) {
+        Progress member = isLeader() ? leader.progress().get(peerId) : null;
+        return member == null ? state.timer().baseTicks() : leader.pace().replyTimeoutTicks(member);
     }
 
     @Override

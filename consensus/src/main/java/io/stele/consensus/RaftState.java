@@ -25,6 +25,12 @@ final class RaftState {
     private long term;
     private long vote;
     private long leaderId;
+    private long ticks;
+
+    /** See {@link Leadership#diskDelay}; negative until the node reports them. */
+    private long syncTicks = -1;
+
+    private long diskTicks = -1;
 
     /** The last term whose election a leadership transfer began. */
     private long transferTerm = -1;
@@ -90,6 +96,36 @@ final class RaftState {
         return follower;
     }
 
+    ElectionTimer timer() {
+        return follower.timer();
+    }
+
+    long ticks() {
+        return ticks;
+    }
+
+    void tick() {
+        ticks++;
+        if (role == Role.LEADER) {
+            leader.tick();
+        } else {
+            follower.tick();
+        }
+    }
+
+    long syncTicks() {
+        return syncTicks;
+    }
+
+    long diskTicks() {
+        return diskTicks;
+    }
+
+    void diskDelay(long ofSync, long ofDisk) {
+        syncTicks = ofSync;
+        diskTicks = ofDisk;
+    }
+
     CandidateRole candidate() {
         return candidate;
     }
@@ -136,6 +172,7 @@ final class RaftState {
     void campaign(boolean byTransfer) {
         if (config.preVote() && !byTransfer) {
             become(Role.PRE_CANDIDATE, 0);
+            timer().onPreVote();
             candidate.begin(false);
         } else {
             becomeCandidate(byTransfer);
@@ -150,12 +187,14 @@ final class RaftState {
         term++;
         vote = config.memberId();
         become(Role.CANDIDATE, 0);
+        timer().onVote();
         candidate.begin(byTransfer);
     }
 
     void becomeLeader() {
         assert outbox.isHardStateDurable() && vote == config.memberId() : "leads before its vote is durable";
         become(Role.LEADER, config.memberId());
+        timer().onLeader();
         leader.begin();
         if (term == transferTerm && predecessorId != 0 && !membership().contains(predecessorId)) {
             // A removed leader gets no appends. This tells it where to forward the writes that it still holds.
@@ -215,12 +254,16 @@ final class RaftState {
     }
 
     void abstainThrough(long lastTerm) {
+        candidate.withdraw();
         becomeFollower(Math.max(term, lastTerm), 0);
         vote = config.memberId();
     }
 
     void voteFor(long candidateId) {
         assert vote == 0 || vote == candidateId;
+        if (vote == 0) {
+            timer().onVote();
+        }
         vote = candidateId;
     }
 

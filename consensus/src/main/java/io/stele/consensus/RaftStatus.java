@@ -51,6 +51,12 @@ public interface RaftStatus {
     /** Whether a peer last reported normal election priority; true until this leader has heard from it. */
     boolean hasNormalPriority(long peerId);
 
+    /**
+     * How long to wait for a peer: the election timeout and two measured round trips. A leader adds four of a quorum's
+     * fsyncs.
+     */
+    long replyTimeoutTicks(long peerId);
+
     default boolean isLeader() {
         return role() == Role.LEADER;
     }

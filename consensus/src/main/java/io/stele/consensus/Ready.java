@@ -7,7 +7,9 @@ import org.agrona.collections.LongArrayList;
  * What the node has to do now, in the order of the fields; a reusable batch, valid until {@code advance()}.
  *
  * <ol>
- *   <li>{@link #hardStateChanged()}: sync {@link #term()} and {@link #vote()}. Must be durable before step 4.
+ *   <li>{@link #hardStateChanged()}: save {@link #term()} and {@link #vote()} in the background, and report with
+ *       {@code onHardStateDurable}; messages come only after that. A snapshot or an entry must not be written before
+ *       its own term is durable.
  *   <li>{@link #snapshotIndex()} above 0: install the snapshot that was announced by {@code installSnapshot}, durably;
  *       the log restarts after it.
  *   <li>{@link #truncateFrom()} above 0: truncate the log; then append {@link #entries()}. They need not be durable:

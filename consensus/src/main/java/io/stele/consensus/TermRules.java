@@ -11,12 +11,12 @@ package io.stele.consensus;
 final class TermRules {
     private final RaftState raft;
     private final RaftConfig config;
-    private final FollowerRole follower;
+    private final ElectionTimer timer;
 
-    TermRules(RaftState raft, FollowerRole follower) {
+    TermRules(RaftState raft, ElectionTimer timer) {
         this.raft = raft;
         this.config = raft.config();
-        this.follower = follower;
+        this.timer = timer;
     }
 
     /** Adopts a higher term; returns false if the message is to be dropped. */
@@ -59,7 +59,7 @@ final class TermRules {
     }
 
     private boolean hasRecentLeaderContact() {
-        return raft.role() == Role.LEADER || follower.hasRecentLeaderContact();
+        return raft.role() == Role.LEADER || (raft.leaderId() != 0 && timer.hasRecentContact());
     }
 
     /**
@@ -78,6 +78,9 @@ final class TermRules {
 
     void replyToVote(Message message) {
         boolean preVote = message.type() == MessageType.PRE_VOTE;
+        if (preVote && isBusyWithElection(message)) {
+            return;
+        }
         boolean free = raft.vote() == message.from()
                 || (raft.vote() == 0 && raft.leaderId() == 0)
                 || (preVote && message.term() > raft.term());
@@ -95,25 +98,43 @@ final class TermRules {
         // it.
         raft.sendElection(reply, message.from(), grants ? message.term() : raft.term())
                 .flag(!grants);
-        if (grants && !preVote) {
-            follower.restartTimer();
-            raft.voteFor(message.from());
-        } else if (grants) {
+        if (grants) {
             abandonPreVote();
         }
+        if (grants && preVote) {
+            timer.defer();
+        } else if (grants) {
+            raft.voteFor(message.from());
+        } else if (preVote && free) {
+            timer.stopAwaitingOutcome(); // the rival has given up on this term, and its log is too short to win
+        }
+    }
+
+    /**
+     * Whether to ignore a pre-vote because a new term would undo an election that may still succeed. A candidate that
+     * has not won with this member's vote is ignored until this member has campaigned: releases up to 0.5.0 drop late
+     * votes, and on slow disks would fail again and again.
+     */
+    private boolean isBusyWithElection(Message rival) {
+        boolean hasFailed = raft.vote() == rival.from() && hasEqualLog(rival) && raft.mayCampaign();
+        return !raft.outbox().isHardStateDurable() || (timer.awaitsOutcome() && (timer.isFresh() || hasFailed));
+    }
+
+    private boolean hasEqualLog(Message rival) {
+        return rival.logIndex() == raft.log().lastIndex()
+                && rival.logTerm() == raft.log().lastTerm();
     }
 
     /** Whether this member wins the tie-break against a pre-candidate whose log is at least as up to date. */
     private boolean winsTieBreak(Message rival) {
         boolean campaigns = raft.role() == Role.PRE_CANDIDATE;
-        if (!raft.mayCampaign() || (campaigns ? !follower.isFresh() : raft.role() != Role.FOLLOWER)) {
+        if (!raft.mayCampaign() || (campaigns ? !timer.isFresh() : raft.role() != Role.FOLLOWER)) {
             return false; // a stale campaign must not block others
         }
         if (rival.term() > raft.term() + 1) {
             return false; // the rival's term is ahead
         }
-        boolean logsAreEqual = rival.logIndex() == raft.log().lastIndex()
-                && rival.logTerm() == raft.log().lastTerm();
+        boolean logsAreEqual = hasEqualLog(rival);
         boolean hasLowPriority = raft.electionPriority() == ElectionPriority.LOW;
         boolean rivalHasLowPriority = rival.round() == Message.LOW;
         if (!logsAreEqual || hasLowPriority != rivalHasLowPriority) {
@@ -125,9 +146,6 @@ final class TermRules {
     private void abandonPreVote() {
         if (raft.role() == Role.PRE_CANDIDATE) {
             raft.becomeFollower(raft.term(), 0);
-        }
-        if (raft.role() == Role.FOLLOWER) {
-            follower.deferCampaign();
         }
     }
 }

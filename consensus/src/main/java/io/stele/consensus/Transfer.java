@@ -1,12 +1,14 @@
 package io.stele.consensus;
 
 import io.stele.consensus.log.RaftLog;
+import io.stele.consensus.progress.Progress;
 import io.stele.consensus.progress.ProgressTable;
 import io.stele.membership.Membership;
 
 /**
  * A leadership transfer (§3.10 of the dissertation): the leader stops taking proposals, commits those it has, brings
- * the target up to date and tells it to campaign. It is aborted after an election timeout.
+ * the target up to date and tells it to campaign. Catching up and campaigning each have a timeout that
+ * follows the measured times: a leader that proposed again while the target saves its vote would make it lose.
  *
  * <p>Committing first lets the leader answer every proposal itself. A leader that was removed or is shutting down would
  * not learn their outcome from its successor.
@@ -14,11 +16,14 @@ import io.stele.membership.Membership;
 final class Transfer {
     private final RaftState raft;
     private final RaftLog log;
+    private final ClusterPace pace;
     private long target;
     private boolean hasSentCampaignNow;
     private int elapsed;
+    private long timeoutTicks;
 
-    Transfer(RaftState raft) {
+    Transfer(RaftState raft, ClusterPace pace) {
+        this.pace = pace;
         this.raft = raft;
         this.log = raft.log();
     }
@@ -31,9 +36,10 @@ final class Transfer {
         return target;
     }
 
-    void begin(long memberId) {
-        if (target != memberId) {
-            target = memberId;
+    void begin(Progress member) {
+        if (target != member.memberId()) {
+            target = member.memberId();
+            timeoutTicks = pace.transferTimeoutTicks(member);
             hasSentCampaignNow = false;
             elapsed = 0;
         }
@@ -46,12 +52,14 @@ final class Transfer {
                 && log.committed() == log.lastIndex()
                 && progress.get(target).match() == log.lastIndex()) {
             hasSentCampaignNow = true;
+            elapsed = 0;
+            timeoutTicks = pace.transferTimeoutTicks(progress.get(target));
             raft.send(MessageType.CAMPAIGN_NOW, target);
         }
     }
 
     void tick() {
-        if (target != 0 && ++elapsed >= raft.config().electionTicks()) {
+        if (target != 0 && ++elapsed >= timeoutTicks) {
             end();
         }
     }

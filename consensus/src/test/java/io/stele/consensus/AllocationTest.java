@@ -105,6 +105,7 @@ final class AllocationTest {
                     raft.onApplied(ready.committedTo());
                 }
                 raft.advance();
+                raft.onHardStateDurable(raft.term(), raft.vote());
                 raft.onDurable(last, raft.logEpoch());
             }
             return worked;

@@ -24,6 +24,7 @@ final class Checker implements RaftTrace {
     private final Map<Place, Link> links = new HashMap<>();
     private final Map<Place, Long> votes = new HashMap<>(); // of (member, term)
     private final List<Stored> committed = new ArrayList<>(); // element i holds the entry with index i + 1
+    private final List<Long> commitTerms = new ArrayList<>(); // the term in which each was committed
     private final Map<Long, Long> readFloors = new HashMap<>();
     private final Map<Long, Integer> readsSeen = new HashMap<>();
     private int truncations;
@@ -110,9 +111,10 @@ final class Checker implements RaftTrace {
         }
     }
 
+    /** A candidate whose votes arrive late may win a term that others have left. It can commit nothing. */
     private void checkLeaderCompleteness(long memberId) {
         Raft raft = members.get(memberId).raft();
-        for (long at = 1; at <= committed(); at++) {
+        for (long at = 1; at <= committed() && commitTerms.get((int) at - 1) <= raft.term(); at++) {
             long term = raft.state().log().term(at);
             boolean has = term == committed(at).term() || (term < 0 && at <= raft.commitIndex());
             check(has, "leader " + memberId + " lacks the committed entry " + at);
@@ -150,6 +152,7 @@ final class Checker implements RaftTrace {
             Stored entry = links.get(new Place(at, raft.state().log().term(at))).entry();
             checkDurable(at, entry, raft.membership());
             committed.add(entry);
+            commitTerms.add(term);
         }
     }
 

@@ -59,7 +59,12 @@ final class RaftPaperTest {
             assertTrue(ready.hardStateChanged());
             assertEquals(5, ready.term());
             assertEquals(2, ready.vote());
-            assertEquals(1, ready.messages().count(), "the vote is in the same batch, after the hard state");
+            assertEquals(0, ready.messages().count());
+            raft.advance();
+            raft.onHardStateDurable(5, 0);
+            assertFalse(raft.hasReady(), "the term is durable, but the vote is not");
+            raft.onHardStateDurable(5, 2);
+            assertEquals(1, raft.ready().messages().count());
         }
     }
 
@@ -151,18 +156,30 @@ final class RaftPaperTest {
         void shouldDrawEachTimeoutFromOneToTwoElectionTimeouts() {
             TreeSet<Integer> drawn = new TreeSet<>();
             for (int i = 0; i < 500; i++) {
-                long before = raft.term();
-                int ticks = 0;
-                while (raft.term() == before) {
-                    raft.tick();
-                    ticks++;
-                }
-                work();
-                drawn.add(ticks);
+                drawn.add(ticksUntilNextTerm());
+                step(message(MessageType.HEARTBEAT, 2, raft.term()));
             }
             assertEquals(10, drawn.first());
             assertEquals(19, drawn.last());
             assertEquals(10, drawn.size());
+        }
+
+        @Test
+        void shouldWaitLongerAfterElectionsWithoutAWinner() {
+            for (int timeouts : new int[] {1, 1, 2, 4, 4}) {
+                assertEquals(timeouts, ticksUntilNextTerm() / 10);
+            }
+        }
+
+        private int ticksUntilNextTerm() {
+            long before = raft.term();
+            int ticks = 0;
+            while (raft.term() == before) {
+                raft.tick();
+                ticks++;
+            }
+            work();
+            return ticks;
         }
 
         @Test

@@ -131,6 +131,9 @@ final class RandomClusterTest {
         }
 
         void run() {
+            if (random.nextBoolean()) {
+                cluster.members().values().forEach(member -> member.savesSlowly(true));
+            }
             for (int step = 0; step < STEPS; step++) {
                 step();
             }
@@ -196,6 +199,7 @@ final class RandomClusterTest {
         }
 
         private void disk(TestMember member) {
+            member.endSave();
             if (random.nextBoolean()) {
                 member.beginSync();
             } else {
@@ -306,6 +310,8 @@ final class RandomClusterTest {
             cluster.heal();
             for (TestMember member : cluster.members().values()) {
                 member.crashAt(0);
+                member.savesSlowly(false);
+                member.endSave();
                 if (!member.isUp()) {
                     restart(member);
                 }

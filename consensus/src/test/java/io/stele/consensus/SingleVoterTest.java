@@ -24,6 +24,7 @@ final class SingleVoterTest {
         assertEquals(7, ready.vote());
         assertEquals(Role.CANDIDATE, raft.role());
         raft.advance();
+        raft.onHardStateDurable(raft.term(), raft.vote());
         assertEquals(Role.LEADER, raft.role());
         assertEquals(7, raft.leaderId());
     }
@@ -86,6 +87,7 @@ final class SingleVoterTest {
         raft.requestRead(1);
         assertEquals(1, raft.ready().droppedReadCount(), "no leader yet");
         raft.advance();
+        raft.onHardStateDurable(raft.term(), raft.vote());
         raft.requestRead(2);
         Ready ready = raft.ready();
         assertEquals(0, ready.readCount());
@@ -151,6 +153,7 @@ final class SingleVoterTest {
             append(ready);
             raft.onApplied(ready.committedTo());
             raft.advance();
+            raft.onHardStateDurable(raft.term(), raft.vote());
             log.sync();
             raft.onDurable(log.lastIndex(), raft.logEpoch());
         }

@@ -46,6 +46,11 @@ final class TestMember {
 
     private int fuse;
 
+    /** A term and vote that are not durable yet, or null. */
+    private HardState saving;
+
+    private boolean savesSlowly;
+
     TestMember(RaftConfig config, Membership initial, RaftTrace trace) {
         this.id = config.memberId();
         this.config = config;
@@ -121,6 +126,8 @@ final class TestMember {
 
     void crash(int luck) {
         raft = null;
+        hardState = saving != null && luck % 2 == 1 ? saving : hardState;
+        saving = null;
         fuse = 0;
         log.crash(luck);
         syncs.clear();
@@ -165,6 +172,7 @@ final class TestMember {
             Ready ready = raft.ready();
             onReady(ready, network);
             raft.advance();
+            raft.onHardStateDurable(hardState.term(), hardState.vote());
         }
         return worked;
     }
@@ -172,7 +180,11 @@ final class TestMember {
     private void onReady(Ready ready, Consumer<Packet> network) {
         passed(1);
         if (ready.hardStateChanged()) {
-            hardState = new HardState(ready.term(), ready.vote(), 0);
+            saving = new HardState(ready.term(), ready.vote(), 0);
+        }
+        if (saving != null && (!savesSlowly || raft.lastTerm() > hardState.term())) {
+            hardState = saving;
+            saving = null;
         }
         passed(2);
         if (ready.snapshotIndex() > 0) {
@@ -244,6 +256,23 @@ final class TestMember {
     }
 
     // The disk
+
+    /** If set, a term and vote become durable with {@link #endSave}, or before an entry of that term. */
+    void savesSlowly(boolean value) {
+        savesSlowly = value;
+    }
+
+    HardState saving() {
+        return saving;
+    }
+
+    void endSave() {
+        if (saving != null) {
+            hardState = saving;
+            saving = null;
+            raft.onHardStateDurable(hardState.term(), hardState.vote());
+        }
+    }
 
     /** Starts a sync of the entries appended since the last one. */
     boolean beginSync() {

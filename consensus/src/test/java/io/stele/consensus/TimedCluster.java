@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Voters in simulated time, each with its own tick phase, and with message and fsync latencies. Deterministic for a
@@ -26,6 +27,8 @@ final class TimedCluster {
     private long nowUs;
     private long sequence;
     private boolean tellsOfTheDead;
+    private LongUnaryOperator syncUs = id -> 0;
+    private LongUnaryOperator oneWayUs = id -> 0;
 
     TimedCluster(int voters, long seed, Pace pace) {
         this.pace = pace;
@@ -33,6 +36,7 @@ final class TimedCluster {
         cluster = Cluster.ofVoters(
                 voters, id -> Cluster.config(id).seed(seed * 31 + id).heartbeatTicks(2));
         for (TestMember member : cluster.members().values()) {
+            member.savesSlowly(true);
             at(random.nextInt(TICK_US), () -> tick(member));
         }
     }
@@ -44,6 +48,12 @@ final class TimedCluster {
     /** From now on a follower with a silent leader learns whether its process has exited, as a kernel would report. */
     void reportStoppedPeers() {
         tellsOfTheDead = true;
+    }
+
+    /** Adds to every fsync of a member, and to every message from or to it. */
+    void slowDown(LongUnaryOperator syncUsById, LongUnaryOperator oneWayUsById) {
+        syncUs = syncUsById;
+        oneWayUs = oneWayUsById;
     }
 
     private void at(long delayUs, Runnable what) {
@@ -60,6 +70,8 @@ final class TimedCluster {
             return;
         }
         Raft raft = member.raft();
+        long syncTicks = syncUs.applyAsLong(member.id()) / TICK_US;
+        raft.diskDelay(syncTicks, syncTicks);
         raft.tick();
         if (tellsOfTheDead && raft.leaderSilentTicks() > 2) {
             long leaderId = raft.leaderId();
@@ -75,18 +87,22 @@ final class TimedCluster {
     }
 
     private void work(TestMember member) {
-        HardState before = member.hardState();
+        HardState before = member.saving();
         cluster.work(member);
-        boolean syncs =
-                member.hardState().term() != before.term() || member.hardState().vote() != before.vote();
-        long syncedUs = syncs ? upTo(pace.fsyncUs()) : 0; // delays the messages
+        HardState saving = member.saving();
+        if (saving != null && !saving.equals(before)) {
+            at(upTo(pace.fsyncUs()) + 2 * syncUs.applyAsLong(member.id()), () -> endSave(member, saving));
+        }
         List<Packet> leaving = new ArrayList<>(cluster.inFlight());
         cluster.inFlight().clear();
         for (Packet packet : leaving) {
-            at(syncedUs + upTo(pace.messageUs()), () -> deliver(packet));
+            at(
+                    Math.max(oneWayUs.applyAsLong(member.id()), oneWayUs.applyAsLong(packet.to()))
+                            + upTo(pace.messageUs()),
+                    () -> deliver(packet));
         }
         if (member.beginSync()) {
-            at(upTo(pace.fsyncUs()), () -> endSync(member));
+            at(upTo(pace.fsyncUs()) + syncUs.applyAsLong(member.id()), () -> endSync(member));
         }
     }
 
@@ -95,6 +111,13 @@ final class TimedCluster {
         TestMember receiver = cluster.member(packet.to());
         if (receiver.isUp()) {
             work(receiver);
+        }
+    }
+
+    private void endSave(TestMember member, HardState saved) {
+        if (saved.equals(member.saving())) {
+            member.endSave();
+            work(member);
         }
     }
 

@@ -189,11 +189,11 @@ public final class Server implements AutoCloseable {
         return node.status().duplicate();
     }
 
-    /** Transfers leadership if this member leads; gives up after two election timeouts. */
+    /** Transfers leadership if this member leads; gives up when the transfer times out. */
     private void transferLeadership() {
         node.transferLeadership();
-        long deadlineNs = System.nanoTime() + 2 * TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs());
-        while (node.status().leads() && System.nanoTime() - deadlineNs < 0) {
+        long beganNs = System.nanoTime();
+        while (node.status().leads() && System.nanoTime() - beganNs < node.transferTimeoutNs()) {
             LockSupport.parkNanos(READY_POLL_NS);
         }
     }
@@ -253,7 +253,7 @@ public final class Server implements AutoCloseable {
             this.isScratch = isScratch;
         }
 
-        private Node openNode(boolean dedicated) {
+        private Node openNode() {
             EtcdRestore.refuse(config);
             FileStore files = WalDirectory.attach(
                     DataDirectory.open(config.dataDirectory()),
@@ -269,14 +269,14 @@ public final class Server implements AutoCloseable {
             peers = new PeerNetwork(config, tls.peer());
             listeners = new ClientListeners(config, tls);
             try {
-                return Node.open(nodeContext(files, dedicated));
+                return Node.open(nodeContext(files));
             } catch (RuntimeException e) {
                 CloseHelper.quietCloseAll(listeners, peers, tls, spans);
                 throw e;
             }
         }
 
-        private NodeContext nodeContext(FileStore files, boolean dedicated) {
+        private NodeContext nodeContext(FileStore files) {
             return new NodeContext()
                     .config(config)
                     .files(files)
@@ -285,7 +285,6 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
-                    .allowsInlineFsync(!dedicated) // else the sync has a core of its own
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
                             .restNs(WATCH_REST_NS, WATCH_REST_NS_MAX)
@@ -346,7 +345,7 @@ public final class Server implements AutoCloseable {
 
         Server open() {
             boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
-            Node node = openNode(dedicated);
+            Node node = openNode();
             if (warmUpTimeoutNs > 0 && !node.others().isEmpty()) {
                 link.closeClientPorts(); // the cluster may have grown since its flags were written
             }

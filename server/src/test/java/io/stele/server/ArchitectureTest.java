@@ -174,11 +174,11 @@ class ArchitectureTest {
 
     @Test
     void shouldChangeEachPartOfTheSuperblockFromOneClassAfterStartUp() {
-        onlyCalledBy("saveHardState|abstainThrough|raiseVoteFloor|clearVoteFloor", "ReplicatedLog");
+        onlyCalledBy("(save|request|publish)HardState|abstainThrough|raiseVoteFloor|clearVoteFloor", "ReplicatedLog");
         onlyCalledBy("fence|unfence", "StateIntegrity");
         onlyCalledBy("raiseFeatureLevel", "MemberLevel");
         onlyCalledBy("begin.*|stage.*|recordPeer|publishStaged", "IncarnationHandshake");
-        onlyCalledBy("saveStaged", "SpaceAgent");
+        onlyCalledBy("saveStaged", "(Space|Sync)Agent");
     }
 
     private static void onlyCalledBy(String metadataMethods, String caller) {

@@ -36,7 +36,6 @@ public final class NodeSettings {
     public long ballastBytes;
     public int clientInFlightMax = 64;
     public long clientQueueBytes = 64 * 1024;
-    public boolean allowsInlineFsync;
 
     public static NodeSettings draw(SplittableRandom random) {
         NodeSettings settings = new NodeSettings();
@@ -65,8 +64,7 @@ public final class NodeSettings {
                 .checkpointBytes(checkpointBytes)
                 .growthWindowNs(growthWindowNs)
                 .reserveBytes(reserveBytes)
-                .ballastBytes(ballastBytes)
-                .allowsInlineFsync(allowsInlineFsync);
+                .ballastBytes(ballastBytes);
     }
 
     private PageStoreContext pages(PageStoreContext pages) {

@@ -8,8 +8,6 @@ import java.util.SplittableRandom;
  * The configuration that a single-node seed selects: a subset of the faults, extreme sizes, and a pace for each agent.
  */
 final class SimOptions {
-    /** From this seed on, the node thread may fsync the WAL inline. */
-    static final long INLINE_FSYNC_SEEDS_FROM = 1_000_000;
 
     /** From this seed on, corruption includes unreadable sectors. */
     static final long BAD_SECTOR_SEEDS_FROM = 2_000_000;
@@ -32,8 +30,7 @@ final class SimOptions {
     SimOptions(Prng prng) {
         SplittableRandom random = prng.stream(Decision.OPTIONS, 0, 0);
         settings = NodeSettings.draw(random);
-        settings.allowsInlineFsync = prng.seed() >= INLINE_FSYNC_SEEDS_FROM
-                && prng.stream(Decision.OPTIONS, 3, 0).nextBoolean();
+
         workload = WorkloadOptions.draw(prng.stream(Decision.OPTIONS, 1, 0));
         SplittableRandom faults = prng.stream(Decision.OPTIONS, 2, 0);
         bootCount = 1 + faults.nextInt(5);

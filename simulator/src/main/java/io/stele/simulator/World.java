@@ -168,11 +168,9 @@ public final class World {
             coverage.note(Sometimes.CHECKPOINT_COMPLETED);
         }
         answers.onCycleBegin(applied >= prefix.lastIndex());
-        long syncs = node.syncAgent().syncCount();
+
         int work = node.nodeAgent().doWork();
-        if (node.syncAgent().syncCount() > syncs) {
-            coverage.note(Sometimes.INLINE_FSYNC);
-        }
+
         rootPublished = false;
         if (node.log().lengthInBytes() > logLength) {
             coverage.note(Sometimes.SEGMENT_ROLLED);

@@ -34,6 +34,9 @@ public final class Progress {
 
     private final long memberId;
     private final Inflights inflights;
+    private final RoundTrip roundTrip = new RoundTrip();
+    private long syncTicks = -1;
+    private long diskTicks = -1;
     private State state = State.PROBE;
     private long match;
     private long next;
@@ -73,6 +76,25 @@ public final class Progress {
 
     public Inflights inflights() {
         return inflights;
+    }
+
+    public RoundTrip roundTrip() {
+        return roundTrip;
+    }
+
+    /** What the member reports that an fsync takes; negative if it has not reported. */
+    public long syncTicks() {
+        return syncTicks;
+    }
+
+    /** Likewise, the longest of a write's waits for its disk. */
+    public long diskTicks() {
+        return diskTicks;
+    }
+
+    public void onDiskReport(long ofSync, long ofDisk) {
+        syncTicks = ofSync;
+        diskTicks = ofDisk;
     }
 
     /** The highest commit index sent so far that the member is expected to be able to use. */

@@ -6,6 +6,12 @@ import io.stele.membership.Membership;
 
 /** The progress of all members, ascending by id, and what their quorums agree on. */
 public final class ProgressTable {
+    /** A quantity that each member has. */
+    @FunctionalInterface
+    public interface Measure {
+        long of(Progress member);
+    }
+
     private final int inflightMessagesMax;
     private final long inflightBytesMax;
     private Progress[] members = new Progress[0];
@@ -83,6 +89,22 @@ public final class ProgressTable {
             }
         }
         return Math.min(Quorum.committed(incoming, in), Quorum.committed(outgoing, out));
+    }
+
+    /** The least value that a quorum does not exceed. Values must not be negative. */
+    public long leastOfQuorum(Measure value) {
+        int in = 0;
+        int out = 0;
+        for (Progress member : members) {
+            long inverse = Long.MAX_VALUE - value.of(member);
+            if (member.isIncomingVoter()) {
+                incoming[in++] = inverse;
+            }
+            if (member.isOutgoingVoter()) {
+                outgoing[out++] = inverse;
+            }
+        }
+        return Long.MAX_VALUE - Math.min(Quorum.committed(incoming, in), Quorum.committed(outgoing, out));
     }
 
     /** Whether a quorum has replied recently. */

@@ -83,6 +83,7 @@ public class RaftStepBenchmark {
         }
         long committedTo = ready.hasCommitted() ? ready.committedTo() : 0;
         raft.advance();
+        raft.onHardStateDurable(raft.term(), raft.vote());
         if (committedTo > 0) {
             raft.onApplied(committedTo);
         }

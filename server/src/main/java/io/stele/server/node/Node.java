@@ -78,7 +78,7 @@ public final class Node implements AutoCloseable {
         identity = storage.identity();
         metadata = storage.metadata();
         wal = storage.wal();
-        syncAgent = new SyncAgent(wal, context.clock);
+        syncAgent = new SyncAgent(wal, metadata, context.clock);
         backgroundBudget = new BackgroundBudget(context.clock.nanoTime());
         checkpointAgent = new CheckpointAgent(wal, context.clock, backgroundBudget);
         spaceAgent = new SpaceAgent(metadata, wal, storage.space());
@@ -97,7 +97,7 @@ public final class Node implements AutoCloseable {
         MemberLevel level =
                 new MemberLevel(metadata, context.featureLevel, config.server().featureLevelMax());
         level.adopt("the state", state.machine().featureLevel());
-        ReplicatedLog log = new ReplicatedLog(raft, wal, metadata, syncAgent, spaceAgent::wake, level, config);
+        ReplicatedLog log = new ReplicatedLog(raft, wal, metadata, syncAgent, spaceAgent::wake, level);
         peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
         BackupContext backupContext = context.backup;
         backupFeed = backupContext == null
@@ -226,6 +226,11 @@ public final class Node implements AutoCloseable {
      */
     public void inviteMember(String peerUrls) {
         nodeAgent.inviteMember(peerUrls);
+    }
+
+    /** How long a leadership transfer may take on this cluster's disks and network; any thread. */
+    public long transferTimeoutNs() {
+        return nodeAgent.transferTimeoutNs();
     }
 
     /** For the thread that warms this member up. */

@@ -120,8 +120,7 @@ public final class NodeAgent implements Agent {
         traffic = new PeerTraffic(
                 sender, snapshots, receiver, corruptionCheck, recovery, handshake, provisionalPeers, owners);
         disk = new DiskHealth(log, state, config.heartbeatNs(), nowNs);
-        health =
-                new LeaderHealth(log.leadership(), disk, state, handshake, cpuClock, config.electionTimeoutNs(), nowNs);
+        health = new LeaderHealth(log.leadership(), disk, state, handshake, cpuClock, config, nowNs);
         transfer =
                 new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
         warmUp = new WarmUpPolicy(raft, peers, health, diagnostics.counters().snapshots(), nowNs);
@@ -208,8 +207,7 @@ public final class NodeAgent implements Agent {
 
     private int replicate(long nowNs) {
         int workCount = handshake.doWork(nowNs) + health.doWork(nowNs) + tick(ticks.takeDue(nowNs), nowNs);
-        workCount += active(pipeline.dispatch(nowNs)) + log.drain(logOutput) + applier.fetchAhead();
-        return workCount + (log.inlineFsync().isDue() ? fsyncInline() : 0);
+        return workCount + active(pipeline.dispatch(nowNs)) + log.drain(logOutput) + applier.fetchAhead();
     }
 
     private int apply(boolean isBusy) {
@@ -293,16 +291,6 @@ public final class NodeAgent implements Agent {
         return workCount;
     }
 
-    private int fsyncInline() {
-        long beganNs = time.nanoTime();
-        log.inlineFsync().fsync();
-        long nowNs = time.advance();
-        diagnostics.onInlineFsync(nowNs - beganNs);
-        int others = pipeline.poll(nowNs); // the writer waits for its reply, so these come from other clients
-        log.inlineFsync().onRequestsMeanwhile(others);
-        return others + advanceDurableIndex(nowNs) + log.drain(logOutput);
-    }
-
     /** Ticks Raft and handles heartbeats and votes during a long apply, so that a slow entry causes no election. */
     private void yieldDuringApply() {
         if (time.source().nanoTime() - time.nanoTime() >= tickNs) {
@@ -367,6 +355,10 @@ public final class NodeAgent implements Agent {
     /** Requests a leadership transfer; any thread. {@link NodeStatus#leads} shows when it is done. */
     void transferLeadership() {
         transfer.request();
+    }
+
+    long transferTimeoutNs() {
+        return transfer.shutdownTimeoutNs();
     }
 
     void inviteMember(String peerUrls) {
@@ -471,11 +463,6 @@ public final class NodeAgent implements Agent {
         @Override
         public void onReadIndexFailed(long requestId) {
             pipeline.onReadIndexFailed(requestId);
-        }
-
-        @Override
-        public int pendingProposalCount() {
-            return pipeline.pendingProposalCount();
         }
     }
 }

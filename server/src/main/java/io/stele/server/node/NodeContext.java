@@ -48,7 +48,7 @@ public final class NodeContext {
     long walRetainedBytes;
     long leaseCheckpointMs = TimeUnit.MINUTES.toMillis(5);
     long growthWindowNs = TimeUnit.SECONDS.toNanos(5);
-    boolean allowsInlineFsync;
+
     RaftTrace trace = RaftTrace.NONE;
     long reserveBytes = -1;
     long ballastBytes = -1;
@@ -166,12 +166,6 @@ public final class NodeContext {
         return this;
     }
 
-    /** Whether the node's thread may fsync the WAL itself for a single writer; see {@link InlineFsync}. */
-    public NodeContext allowsInlineFsync(boolean value) {
-        allowsInlineFsync = value;
-        return this;
-    }
-
     /** The time over which the write rate is measured, which decides whether the page file may shrink. */
     public NodeContext growthWindowNs(long value) {
         growthWindowNs = value;
@@ -228,7 +222,6 @@ public final class NodeContext {
                 checkpointBytes == 0 ? config.checkpointBytes() : checkpointBytes,
                 walRetainedBytes,
                 leaseCheckpointMs,
-                allowsInlineFsync,
                 watchLimits);
     }
 }

@@ -120,8 +120,9 @@ final class BackupRepairTest {
         backup.awaitBackedUp();
         for (int round = 0; round < 4; round++) {
             Member behind = round % 2 == 0 ? cluster.follower() : cluster.leader();
+            long missedIndex = behind.node.log().lastIndex() + 1;
             behind.kill();
-            for (int i = 0; i < 80; i++) {
+            for (int i = 0; i < 80 || cluster.leader().node.log().firstIndex() <= missedIndex; i++) {
                 assertEquals("ok", cluster.leader().putNow("long", LONG_VALUE + i));
                 cluster.rounds(i == 60 ? 3500 : 0); // the backup releases the WAL
             }

@@ -58,6 +58,7 @@ final class ExactlyOnceTest {
             late.start();
             cluster.until("installed", () -> late.machine().installedIndex() > 0);
             cluster.untilCaughtUp(late, leader);
+            cluster.rounds(100); // it may lead only after its incarnation handshake
             assertEquals("ok", leader.moveLeader(late.id()));
             assertEquals(reply, late.ask(put));
             assertEquals(leader.machine().digestLow(), late.machine().digestLow());

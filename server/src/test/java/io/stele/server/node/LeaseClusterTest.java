@@ -150,7 +150,6 @@ class LeaseClusterTest {
         Member node = cluster.leader();
         node.stop();
         cluster.electionTimeoutMs = 1000;
-        cluster.allowsInlineFsync = true;
         node.start();
         cluster.leader();
         cluster.rounds(1000);

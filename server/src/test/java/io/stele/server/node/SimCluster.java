@@ -139,7 +139,6 @@ public final class SimCluster implements AutoCloseable {
                     .checkpointBytes(256 * 1024)
                     .reserveBytes(reserveBytes)
                     .ballastBytes(ballastBytes)
-                    .allowsInlineFsync(allowsInlineFsync)
                     .walRetainedBytes(walRetainedBytes));
             node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
             node.nodeAgent().onStart();
@@ -363,9 +362,6 @@ public final class SimCluster implements AutoCloseable {
 
     /** The space quota; 0 for no limit. */
     long quotaBytes;
-
-    /** See {@link InlineFsync}. */
-    public boolean allowsInlineFsync;
 
     /** A cluster on a network without faults. */
     public SimCluster(int count) {

@@ -348,9 +348,10 @@ public final class SimMember {
         if (node.log().appendedPosition() != appendedPosition) {
             appendedPosition = node.log().appendedPosition();
             world.levels.check(this);
-            if (world.scheduler.timeOf(syncSlot) == Scheduler.NEVER) {
-                world.scheduler.set(syncSlot, nowNs + ClusterOptions.around(random, world.options.fsyncNs));
-            }
+            wakeSyncAgent();
+        }
+        if (node.superblock().hasNotedVote()) {
+            wakeSyncAgent();
         }
         if (node.log().wantsWork()) {
             world.scheduler.sooner(checkpointSlot, nowNs + world.options.fsyncNs);
@@ -359,6 +360,12 @@ public final class SimMember {
         world.scheduler.sooner(nodeSlot, nowNs + waitNs);
         for (int i = 0; i < connectedClients.size(); i++) {
             connectedClients.get(i).receive();
+        }
+    }
+
+    private void wakeSyncAgent() {
+        if (world.scheduler.timeOf(syncSlot) == Scheduler.NEVER) {
+            world.scheduler.set(syncSlot, world.time.nanoTime() + ClusterOptions.around(random, world.options.fsyncNs));
         }
     }
 
@@ -434,6 +441,9 @@ public final class SimMember {
         }
         if (node.syncAgent().doWork() > 0) {
             wake(world.time.nanoTime());
+        }
+        if (node.syncAgent().hasWork()) {
+            wakeSyncAgent();
         }
     }
 

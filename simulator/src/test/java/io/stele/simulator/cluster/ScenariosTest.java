@@ -32,6 +32,10 @@ class ScenariosTest {
                     await(world, "a candidate", () -> candidate(world) != null);
                     SimMember candidate = candidate(world);
                     long term = candidate.node().raft().term();
+                    await(
+                            world,
+                            "its vote requests",
+                            () -> candidate.node().superblock().term() == term);
                     candidate.pause(Long.MAX_VALUE);
                     first.resume();
                     awaitLeader(world, term);

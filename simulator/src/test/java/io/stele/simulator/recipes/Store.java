@@ -82,7 +82,7 @@ final class Store implements ChangeListener {
         NodeSettings settings = new NodeSettings();
         settings.segmentBytes = 32 * 1024;
         settings.checkpointBytes = 1024 * 1024;
-        settings.allowsInlineFsync = true;
+
         link = new SimClientLink(1024, 1024 * 1024);
         node = Node.open(settings.tune(new NodeContext())
                 .config(NodeSettings.config("sim", ClusterConfig.alone("sim", "simulation"), 200, 1200))

@@ -21,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * sequence and repairs the others from it. It fails if no copy is valid, because a member that may have forgotten its
  * vote must not vote again.
  *
- * <p>Used by the node thread. A save costs two fsyncs, so frequent updates that can wait are staged as notes and saved
+ * <p>Used by the node thread. A save costs two fsyncs, so votes and incarnations are staged as notes and saved
  * by another thread:
  *
  * <pre>
@@ -224,13 +224,31 @@ public final class Superblock implements AutoCloseable {
 
     /** Saves term and vote durably. After a failure, every further save fails. */
     public void save(long newTerm, long newVote) {
-        if (newTerm < content.term) {
-            throw new IllegalArgumentException("term cannot decrease from " + content.term + " to " + newTerm);
+        noteVote(newTerm, newVote);
+        save(noted);
+    }
+
+    /** Stages term and vote for the next save. */
+    public void noteVote(long newTerm, long newVote) {
+        if (newTerm < noted.term) {
+            throw new IllegalArgumentException("term cannot decrease from " + noted.term + " to " + newTerm);
         }
         SuperblockContent next = noted.next();
         next.term = newTerm;
         next.vote = newVote;
-        save(next);
+        noted = next;
+    }
+
+    /** Any thread: whether a staged term or vote is not durable yet. */
+    public boolean hasNotedVote() {
+        SuperblockContent staged = noted;
+        SuperblockContent saved = durable;
+        return staged.sequence > saved.sequence && (staged.term != saved.term || staged.vote != saved.vote);
+    }
+
+    /** Like {@link #peerIncarnation}, including a staged one. */
+    public long notedPeerIncarnation(long peerId) {
+        return noted.peerIncarnation(peerId);
     }
 
     /** Whether the member is fenced because its state differs from the majority's, rather than for damage. */

@@ -4,7 +4,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * The time of the current duty cycle, for callbacks that cannot take it as an argument. It advances at the beginning of
- * a cycle, after an inline fsync, and during a long apply.
+ * a cycle and during a long apply.
  *
  * <p>Timeouts are checked once per Raft tick.
  */

@@ -40,11 +40,16 @@ public final class SpaceAgent implements Agent {
 
     @Override
     public int doWork() {
-        int workCount = wal.doWork();
+        int workCount = 0;
+        if (metadata.saveStaged()) {
+            workCount++;
+            node.wake();
+        }
+        workCount += wal.doWork();
         if (space.measure() || workCount > 0) {
             node.wake();
         }
-        workCount += metadata.saveStaged() ? 1 : 0;
+
         return workCount;
     }
 

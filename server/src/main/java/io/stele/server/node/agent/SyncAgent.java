@@ -1,8 +1,8 @@
 package io.stele.server.node.agent;
 
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.Wal;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -22,16 +22,15 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>A failed fsync leaves the durable index where it was and stops the node; it is never retried.
  *
- * <p>For an inline fsync the node's thread does the same work in the agent's place.
+ * <p>It also saves a new term and vote, since nothing is acknowledged before those are durable.
  */
 public final class SyncAgent implements Agent {
-    /** Returned by {@link #syncInline} when the agent is already syncing. */
-    public static final long AT_IT_ALREADY = -1;
 
     private static final int EPOCH_SHIFT = 48;
     private static final long INDEX_MASK = (1L << EPOCH_SHIFT) - 1;
 
     private final Wal wal;
+    private final MemberMetadata metadata;
     private final NanoClock clock;
     private Wakeable node = Wakeable.NEVER_ASLEEP;
     private Wakeable self = Wakeable.NEVER_ASLEEP;
@@ -39,16 +38,13 @@ public final class SyncAgent implements Agent {
     private volatile long requestedPosition;
     private volatile long durable;
 
-    /** Held by the thread that syncs, nearly always the agent's; guards the position and the count below. */
-    private final ReentrantLock turn = new ReentrantLock();
-
     private long syncedPosition;
-    private long syncs;
+
     private final Durations durations = Durations.ofDisk();
     private final AtomicLong slowestNs = new AtomicLong();
-    private volatile long syncCount;
 
-    public SyncAgent(Wal wal, NanoClock clock) {
+    public SyncAgent(Wal wal, MemberMetadata metadata, NanoClock clock) {
+        this.metadata = metadata;
         this.wal = wal;
         this.clock = clock;
         requestedPosition = wal.appendedPosition();
@@ -104,38 +100,25 @@ public final class SyncAgent implements Agent {
         return slowestNs.getAndSet(0);
     }
 
-    /** Fsyncs done so far; any thread. */
-    public long syncCount() {
-        return syncCount;
+    /** For the thread that runs this agent. */
+    public boolean hasWork() {
+        return metadata.isHardStatePending() || requestedPosition != syncedPosition;
     }
 
     @Override
     public int doWork() {
-        turn.lock();
-        try {
-            if (requestedPosition == syncedPosition) {
-                return 0;
-            }
+        if (metadata.isHardStatePending()) {
+            metadata.saveStaged();
+        } else if (requestedPosition != syncedPosition) {
             fsync();
-            return 1;
-        } finally {
-            turn.unlock();
+        } else {
+            return 0;
         }
+        node.wake();
+        return 1;
     }
 
-    /** Node thread: syncs inline. Returns the nanoseconds taken, or {@link #AT_IT_ALREADY}. */
-    public long syncInline() {
-        if (!turn.tryLock()) {
-            return AT_IT_ALREADY;
-        }
-        try {
-            return requestedPosition == syncedPosition ? 0 : fsync();
-        } finally {
-            turn.unlock();
-        }
-    }
-
-    private long fsync() {
+    private void fsync() {
         long position = requestedPosition;
         long epochAtBegin = logEpoch;
         long beginNs = clock.nanoTime();
@@ -145,10 +128,6 @@ public final class SyncAgent implements Agent {
         slowestNs.accumulateAndGet(takenNs, Math::max);
         durable = epochAtBegin << EPOCH_SHIFT | index;
         syncedPosition = position;
-        syncs++;
-        syncCount = syncs;
-        node.wake();
-        return takenNs;
     }
 
     @Override

@@ -137,10 +137,6 @@ public final class Diagnostics {
         }
     }
 
-    public void onInlineFsync(long tookNs) {
-        stalls.onBusy(tookNs);
-    }
-
     public void onApplied(long logIndex, EntryView entry, boolean isAwaited, long tookNs, long nowNs) {
         stalls.onBusy(tookNs);
         if (entry.type() != Entry.NOOP && entry.type() != Entry.MEMBERSHIP) {

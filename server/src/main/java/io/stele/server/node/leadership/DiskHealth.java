@@ -30,6 +30,7 @@ public final class DiskHealth {
     private final DiskWait fsync = new DiskWait();
     private final DiskWait apply = new DiskWait();
 
+    private final DiskWait vote = new DiskWait();
     private long lastNs;
     private double checkpointProgress;
     private long fsyncMark;
@@ -56,6 +57,16 @@ public final class DiskHealth {
         watchAppend(elapsedNs);
         watchFsync(elapsedNs);
         watchApply(elapsedNs);
+        watchVote(elapsedNs);
+    }
+
+    private void watchVote(long elapsedNs) {
+        vote.onElapsed(elapsedNs);
+        boolean isPending = log.isHardStatePending();
+        if (!isPending) {
+            vote.onRoundEnded();
+        }
+        vote.waiting(isPending);
     }
 
     /** Only a leader delays entries, for a WAL segment or for the next step of a checkpoint. */
@@ -97,6 +108,20 @@ public final class DiskHealth {
         return Math.max(append.roundNs(), Math.max(fsync.roundNs(), apply.roundNs()));
     }
 
+    /** Whether a write has waited this long, and not merely because fsyncs are always that slow here. */
+    boolean isHeldUp(long atLeastNs) {
+        return fsync.isHeldUp(atLeastNs) || Math.max(append.roundNs(), apply.roundNs()) >= atLeastNs;
+    }
+
+    long fsyncNs() {
+        return fsync.expectedNs();
+    }
+
+    /** The longest wait for this disk that the next write has to expect. */
+    long delayNs() {
+        return Math.max(fsyncNs(), Math.max(append.lastingNs(), apply.lastingNs()));
+    }
+
     /** In what way the disk has been slow for 3 s; null if it has not. */
     public String slowness() {
         if (fsync.isSlow()) {
@@ -110,6 +135,11 @@ public final class DiskHealth {
 
     /** What has waited for the disk for 3 s or more without any progress; null if nothing has. */
     public String stall() {
+        boolean isHung = fsync.isHung() || apply.isHung() || append.isHung() || vote.isHung();
+        return isHung ? "the disk hangs: " + stalledStep() : stalledStep(); // /livez fails on these words
+    }
+
+    private String stalledStep() {
         if (fsync.isStalled()) {
             return "entry " + (raft.durableIndex() + 1) + " has waited " + fsync.stalledSeconds()
                     + " s for a WAL fsync";
@@ -122,6 +152,8 @@ public final class DiskHealth {
             return "new entries have waited " + append.stalledSeconds() + " s for "
                     + (log.awaitsSegment() ? "a WAL segment" : "a checkpoint");
         }
-        return null;
+        return vote.isStalled()
+                ? "term " + raft.term() + " has waited " + vote.stalledSeconds() + " s for a superblock fsync"
+                : null;
     }
 }

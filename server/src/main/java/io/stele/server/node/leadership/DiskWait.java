@@ -1,5 +1,6 @@
 package io.stele.server.node.leadership;
 
+import io.stele.server.node.envelope.Envelope;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -8,7 +9,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <pre>
  *   slow      rounds have each waited 500 ms or more for 3 s, and no faster one has followed
- *   stalled   the step has waited 3 s without any progress
+ *   stalled   the step has waited without any progress for twice its usual time: at least 3 s, and at most 7 s
+ *   hung      likewise, for a minute
  * </pre>
  */
 final class DiskWait {
@@ -17,6 +19,12 @@ final class DiskWait {
 
     /** An idle disk stops counting as slow after this time. */
     private static final long CALM_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Linux retries a command that a disk has not answered for 30 s. */
+    private static final long HUNG_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The longest of the last rounds; each later round halves it. */
+    private long usualNs;
 
     private boolean isWaiting;
     private long roundNs;
@@ -55,6 +63,9 @@ final class DiskWait {
 
     /** A round that did not wait at all says nothing about the disk. */
     void onRoundEnded() {
+        if (roundNs > 0) {
+            usualNs = Math.max(roundNs, usualNs / 2);
+        }
         if (roundNs > 0 && roundNs < ROUND_SLOW_NS) {
             forgetSlowRounds();
         }
@@ -77,7 +88,26 @@ final class DiskWait {
     }
 
     boolean isStalled() {
-        return isWaiting && sinceProgressNs >= LIMIT_NS;
+        return isWaiting && sinceProgressNs >= Math.max(LIMIT_NS, Math.min(2 * usualNs, Envelope.TIMEOUT_NS));
+    }
+
+    boolean isHung() {
+        return isWaiting && sinceProgressNs >= HUNG_NS;
+    }
+
+    /** What a round takes, by the current one and the last few. */
+    long expectedNs() {
+        return Math.max(roundNs, usualNs);
+    }
+
+    /** Likewise for a step whose rounds do not all wait, so that its last wait may be long ago. */
+    long lastingNs() {
+        return isSlow() ? expectedNs() : roundNs;
+    }
+
+    /** Whether the current round has waited this long, and much longer than usual. */
+    boolean isHeldUp(long atLeastNs) {
+        return roundNs >= Math.max(atLeastNs, 2 * usualNs);
     }
 
     long stalledSeconds() {

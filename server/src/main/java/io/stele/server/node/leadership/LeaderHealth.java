@@ -15,14 +15,18 @@ import org.agrona.concurrent.NanoClock;
  * <pre>
  *   slow      see {@link DiskHealth}: low priority, and a leader transfers to a healthy member
  *   paused    the node's thread did not run for half an election timeout, three times in 30 s: likewise
- *   overdue   a write has waited 2 s for the disk: a leader transfers at once, to any member that is not behind
- *   behind    it has waited half as long. So when all disks hang together, the leader stays, and still renews leases
+ *   overdue   a write has waited 2 s for the disk: a leader transfers at once, also to a low-priority member
+ *   behind    it has waited half as long: the member declines leadership
  * </pre>
  *
- * <p>A long duty cycle is not a pause.
+ * <p>A successor must be {@linkplain #isBetter measurably better}. So when all disks are slow or hang, the leader
+ * stays, and still renews leases. A long duty cycle is not a pause.
  */
 public final class LeaderHealth {
     private static final long OVERDUE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** An election costs about five fsyncs, and those of busy disks vary widely. */
+    private static final int SPEED_UP_MIN = 4;
 
     static final int STALLS_MAX = 3;
     static final long STALLS_WITHIN_NS = TimeUnit.SECONDS.toNanos(30);
@@ -41,6 +45,7 @@ public final class LeaderHealth {
     private final IncarnationHandshake handshake;
     private final PauseDetector pauses;
     private final long leaderlessMaxNs;
+    private final long tickNs;
     private final long[] stalls = new long[STALLS_MAX];
     private long stallsCountFromNs;
     private int stallCount;
@@ -55,8 +60,10 @@ public final class LeaderHealth {
             StateView state,
             IncarnationHandshake handshake,
             NanoClock cpuClock,
-            long electionTimeoutNs,
+            NodeConfig config,
             long nowNs) {
+        long electionTimeoutNs = config.electionTimeoutNs();
+        tickNs = config.tickNs();
         this.disk = disk;
         this.state = state;
         this.raft = raft;
@@ -75,6 +82,7 @@ public final class LeaderHealth {
         }
         lastNs = nowNs;
         raft.electionPriority(electionPriority(nowNs));
+        raft.diskDelay(disk.fsyncNs() / tickNs, disk.delayNs() / tickNs);
         return 0;
     }
 
@@ -104,7 +112,7 @@ public final class LeaderHealth {
             // It may be the only reachable member with a complete log; it then leads until another catches up.
             return nowNs - ledNs < leaderlessMaxNs ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
         }
-        if (disk.waitNs() >= OVERDUE_NS / 2) {
+        if (disk.isHeldUp(OVERDUE_NS / 2)) {
             // It is no successor for a live leader, but does not delay the election after a dead one.
             boolean hearsLeader = raft.leaderId() != 0 && raft.leaderSilentTicks() < 2 * NodeConfig.TICKS_PER_HEARTBEAT;
             return hearsLeader ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
@@ -118,9 +126,16 @@ public final class LeaderHealth {
         }
     }
 
-    /** Whether writes wait so long for this member's disk that any other member should lead. */
+    /** Whether writes wait so long for this member's disk that a transfer must not be put off. */
     boolean isOverdue() {
         return disk.waitNs() >= OVERDUE_NS;
+    }
+
+    /** Whether writes would wait much less under this peer than they do now, or than on a disk that counts as slow. */
+    boolean isBetter(long peerId) {
+        long ownTicks = Math.max(disk.delayNs(), DiskWait.ROUND_SLOW_NS) / tickNs;
+        return raft.writeTicksUnder(peerId) <= ownTicks / SPEED_UP_MIN
+                && (isOverdue() || raft.hasNormalPriority(peerId));
     }
 
     /** Why this member should not lead; null if it is healthy. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * election nor for a slow leader.
  *
  * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members. A
- * leader whose disk holds a write up for 2 s skips that backoff: members in the same state are not eligible.
+ * leader whose disk holds a write up for 2 s skips that backoff: members in the same state are not better.
  *
  * <p>No request fails in a planned transfer. The leader does this:
  *
@@ -36,15 +36,21 @@ public final class LeadershipTransfer {
     private static final long BACK_OFF_MAX_NS = TimeUnit.MINUTES.toNanos(8);
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** What etcd waits for the transfer, with its default timeouts. */
+    private static final long SHUTDOWN_NS_MAX = TimeUnit.SECONDS.toNanos(7);
+
     private final Leadership raft;
     private final StateView state;
     private final Peers peers;
     private final LongPredicate isConnected;
+    private final LongPredicate isBetter;
     private final LeaderHealth health;
     private final LeadershipLog changes;
     private final long timeoutNs;
     private final long lingerNs;
+    private final long tickNs;
     private volatile boolean requested;
+    private volatile long shutdownTimeoutNs;
     private long backOffNs = BACK_OFF_MIN_NS;
     private long handedOverNs;
     private long nextNs;
@@ -65,10 +71,13 @@ public final class LeadershipTransfer {
         this.state = state;
         this.peers = peers;
         isConnected = peers::isConnected;
+        isBetter = peerId -> peers.isConnected(peerId) && health.isBetter(peerId);
         this.health = health;
         this.changes = changes;
         timeoutNs = config.electionTimeoutNs();
         lingerNs = config.heartbeatNs();
+        tickNs = config.tickNs();
+        shutdownTimeoutNs = 2 * timeoutNs;
         lingerUntilNs = nowNs;
         nextNs = nowNs;
         handedOverNs = nowNs;
@@ -93,6 +102,11 @@ public final class LeadershipTransfer {
                 || nowNs - lingerUntilNs < 0;
     }
 
+    /** How long a leader that is shutting down should wait for its successor; any thread. */
+    public long shutdownTimeoutNs() {
+        return shutdownTimeoutNs;
+    }
+
     /** The number of leadership transfers for slowness. */
     public long transferCount() {
         return transferCount;
@@ -113,6 +127,8 @@ public final class LeadershipTransfer {
         }
         if (requested) {
             hasHandedOver = true;
+            long neededNs = 2 * raft.replyTimeoutTicks(successor()) * tickNs;
+            shutdownTimeoutNs = Math.max(2 * timeoutNs, Math.min(neededNs, SHUTDOWN_NS_MAX));
             changes.onTransfer("the leader is shutting down", nowNs);
             return transferTo(successor());
         }
@@ -145,8 +161,8 @@ public final class LeadershipTransfer {
         if (reason == null || nowNs - (isUrgent ? handedOverNs + timeoutNs : nextNs) < 0) {
             return 0;
         }
-        long successor = successor();
-        if (successor == 0 || !(isUrgent || raft.hasNormalPriority(successor))) {
+        long successor = raft.successor(isBetter);
+        if (successor == 0) {
             nextNs = nowNs + RETRY_NS;
             return 0;
         }

@@ -21,7 +21,4 @@ public interface LogListener {
     void onReadIndex(long requestId, long readIndex);
 
     void onReadIndexFailed(long requestId);
-
-    /** Proposals that clients of this member wait for. */
-    int pendingProposalCount();
 }

@@ -17,7 +17,6 @@ import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.metadata.MemberMetadata;
-import io.stele.server.node.settings.NodeConfig;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalSalvage;
@@ -28,7 +27,8 @@ import io.stele.storage.wal.WalSalvage;
  * <p>Durability rests on the order of the steps in {@link #handle}:
  *
  * <ol>
- *   <li>term and vote are synced before any message that depends on them is sent;
+ *   <li>the {@link SyncAgent} saves term and vote: Raft withholds all messages until then, and {@link #step} takes no
+ *       entries of that term;
  *   <li>a snapshot replaces the state, durably, before the WAL is reset;
  *   <li>entries are appended, and the {@link SyncAgent} syncs them concurrently;
  *   <li>messages are sent: Raft withholds those that depend on an fsync until it has returned;
@@ -46,7 +46,7 @@ public final class ReplicatedLog {
     private final Wakeable segmentRecycler;
     private final MemberLevel level;
     private final WalLogReader reader;
-    private final InlineFsync inlineFsync;
+
     private final AuthFloor authFloor;
     private long logEpoch;
     private long fsyncMark;
@@ -54,13 +54,7 @@ public final class ReplicatedLog {
     private long appendedBytesLimit = Long.MAX_VALUE;
 
     public ReplicatedLog(
-            Raft raft,
-            Wal wal,
-            MemberMetadata metadata,
-            SyncAgent sync,
-            Wakeable segmentRecycler,
-            MemberLevel level,
-            NodeConfig config) {
+            Raft raft, Wal wal, MemberMetadata metadata, SyncAgent sync, Wakeable segmentRecycler, MemberLevel level) {
         this.level = level;
         this.raft = raft;
         this.wal = wal;
@@ -68,7 +62,7 @@ public final class ReplicatedLog {
         this.sync = sync;
         this.segmentRecycler = segmentRecycler;
         reader = new WalLogReader(wal);
-        inlineFsync = new InlineFsync(raft, sync, config.inlineFsync());
+
         fsyncMark = sync.durable();
         authFloor = new AuthFloor(wal, raft.appliedIndex());
         if (metadata.hasVoteFloor()) {
@@ -105,10 +99,6 @@ public final class ReplicatedLog {
         return reader;
     }
 
-    public InlineFsync inlineFsync() {
-        return inlineFsync;
-    }
-
     // Input to Raft
 
     public void tick() {
@@ -122,6 +112,9 @@ public final class ReplicatedLog {
             needed = Math.max(needed, level.of(message.entries().get(i)));
         }
         level.adopt("a log entry", needed);
+        if (message.term() > metadata.term()) {
+            message.dropEntries(); // recovery takes a WAL that is ahead of the superblock's term for damage
+        }
         raft.step(message);
     }
 
@@ -157,6 +150,8 @@ public final class ReplicatedLog {
 
     /** Tells Raft about completed fsyncs. */
     public int advanceDurableIndex() {
+        metadata.publishHardState();
+        raft.onHardStateDurable(metadata.term(), metadata.vote());
         long durable = sync.durable();
         if (durable == fsyncMark) {
             return 0;
@@ -246,6 +241,10 @@ public final class ReplicatedLog {
         return fsyncMark;
     }
 
+    public boolean isHardStatePending() {
+        return metadata.isHardStatePending();
+    }
+
     public boolean isFsyncPending() {
         return SyncAgent.index(fsyncMark) < wal.lastIndex();
     }
@@ -283,9 +282,13 @@ public final class ReplicatedLog {
             listener.onRoleChanged();
         }
         if (ready.hardStateChanged()) {
-            metadata.saveHardState(ready.term(), ready.vote());
+            metadata.requestHardState(ready.term(), ready.vote());
+            sync.wake();
         }
         if (ready.snapshotIndex() > 0) {
+            if (ready.snapshotTerm() > metadata.term()) {
+                metadata.saveHardState(ready.term(), ready.vote());
+            }
             listener.installSnapshot();
             wal.reset(ready.snapshotIndex(), ready.snapshotTerm());
         }
@@ -296,7 +299,7 @@ public final class ReplicatedLog {
             listener.onOverwritten(ready.lostFrom());
         }
         logEpoch = ready.logEpoch();
-        append(ready.entries(), listener);
+        append(ready.entries());
         MessageList messages = ready.messages();
         for (int i = 0; i < messages.count(); i++) {
             listener.send(messages.get(i));
@@ -312,15 +315,15 @@ public final class ReplicatedLog {
         }
     }
 
-    private void append(EntryList entries, LogListener listener) {
+    private void append(EntryList entries) {
         for (int i = 0; i < entries.count(); i++) {
             Entry entry = entries.get(i);
+            assert entry.term() <= metadata.term() : "entry " + entry.logIndex() + " is written before its term";
             wal.append(entry.logIndex(), entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
             appendedBytes += entry.length() + ENTRY_OVERHEAD_BYTES;
         }
         wal.flush();
-        if (sync.request(wal.appendedPosition(), logEpoch)
-                && !inlineFsync.takes(entries.count(), listener.pendingProposalCount())) {
+        if (sync.request(wal.appendedPosition(), logEpoch)) {
             sync.wake();
         }
     }

@@ -14,6 +14,7 @@ import io.stele.storage.wal.WalSalvage;
  */
 public final class MemberMetadata implements AutoCloseable {
     private final Superblock superblock;
+    private boolean hasPublished;
 
     private MemberMetadata(Superblock superblock) {
         this.superblock = superblock;
@@ -55,6 +56,21 @@ public final class MemberMetadata implements AutoCloseable {
 
     public long vote() {
         return superblock.vote();
+    }
+
+    /** Stages the term and vote. */
+    public void requestHardState(long term, long vote) {
+        superblock.noteVote(term, vote);
+    }
+
+    /** Any thread: whether the term and vote last requested still need {@link #saveStaged}. */
+    public boolean isHardStatePending() {
+        return superblock.hasNotedVote();
+    }
+
+    /** Brings {@link #term} and {@link #vote} up to what is durable. */
+    public void publishHardState() {
+        hasPublished |= superblock.takeNotes();
     }
 
     public void saveHardState(long term, long vote) {
@@ -163,17 +179,15 @@ public final class MemberMetadata implements AutoCloseable {
     }
 
     /**
-     * Remembers a peer's incarnation; false if it is not above the highest seen. That of a restarted peer is saved at
-     * once, because the peer waits for the acknowledgement before it votes. A periodic rise is staged.
+     * Stages a peer's incarnation; false if it is not above the highest saved. The peer is acknowledged once it is
+     * visible.
      */
     public boolean recordPeer(long peerId, long incarnation, long bootId) {
         if (incarnation <= peerIncarnation(peerId)) {
             return false;
         }
-        if (bootId == peerBootId(peerId)) {
+        if (incarnation > superblock.notedPeerIncarnation(peerId)) {
             superblock.notePeer(peerId, incarnation, bootId);
-        } else {
-            superblock.savePeer(peerId, incarnation, bootId);
         }
         return true;
     }
@@ -190,9 +204,11 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.saveNotes();
     }
 
-    /** Makes the staged changes that are now durable visible; false if there are none. */
+    /** Makes the staged changes that are now durable visible; false if none became so since the last call. */
     public boolean publishStaged() {
-        return superblock.takeNotes();
+        boolean isNews = superblock.takeNotes() || hasPublished;
+        hasPublished = false;
+        return isNews;
     }
 
     /** For the simulator's and the tests' checks. */

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
  * On the leader: promotes the learners that were added for automatic promotion, once they have caught up.
  *
  * <p>As in section 4.2.1 of the Raft dissertation, catching up is measured in rounds. A round ends when the learner has
- * what was committed at its start. After a round shorter than the election timeout, the learner cannot delay commits
- * for longer than that. Only the mark is replicated; a new leader starts new rounds.
+ * what was committed at its start. After a round shorter than the election timeout plus what the voters' disks and the
+ * network take, the learner cannot delay commits for longer than that. Only the mark is replicated; a new leader starts
+ * new rounds.
  */
 final class AutoPromotion {
     private static final Logger LOG = LoggerFactory.getLogger(AutoPromotion.class);
@@ -68,7 +69,7 @@ final class AutoPromotion {
             return false;
         }
         rounds.put(memberId, new Round(raft.commitIndex(), nowNs));
-        return round != null && nowNs - round.startNs() <= config.electionTimeoutNs();
+        return round != null && nowNs - round.startNs() <= raft.replyTimeoutTicks(memberId) * config.tickNs();
     }
 
     /**

@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
  * @param checkpointBytes WAL bytes between two checkpoints
  * @param walRetainedBytes checkpointed WAL bytes kept for lagging followers
  * @param leaseCheckpointMs interval at which the remaining TTL of long leases is replicated
- * @param inlineFsync whether a single member may fsync on the node thread for a single writer
  */
 public record NodeConfig(
         ServerConfig server,
@@ -27,7 +26,7 @@ public record NodeConfig(
         long checkpointBytes,
         long walRetainedBytes,
         long leaseCheckpointMs,
-        boolean inlineFsync,
+
         WatchLimits watchLimits) {
     /** More than one, so that the members' election timeouts can differ by less than a heartbeat. */
     public static final int TICKS_PER_HEARTBEAT = 2;

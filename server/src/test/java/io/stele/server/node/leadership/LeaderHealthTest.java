@@ -10,6 +10,8 @@ import io.stele.server.node.SimCluster.Member;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An unhealthy leader transfers its leadership, but leadership does not circle among unhealthy members. */
 final class LeaderHealthTest {
@@ -41,16 +43,26 @@ final class LeaderHealthTest {
         assertEquals(0, leader.node.nodeAgent().transferCount());
     }
 
+    @ParameterizedTest
+    @CsvSource({"700,700,700", "3000,3000,3000", "2500,900,900", "3000,0,3000"})
+    void shouldKeepLeadershipUnlessAQuorumIsMuchFaster(long ownMs, long secondMs, long thirdMs) {
+        Member leader = cluster.leader();
+        long term = leader.node.raft().term();
+        leader.fsyncNs = TimeUnit.MILLISECONDS.toNanos(ownMs);
+        cluster.others(leader).get(0).fsyncNs = TimeUnit.MILLISECONDS.toNanos(secondMs);
+        cluster.others(leader).get(1).fsyncNs = TimeUnit.MILLISECONDS.toNanos(thirdMs);
+        write(leader, 20_000);
+        assertEquals(0, leader.node.nodeAgent().transferCount());
+        assertEquals(term, cluster.leader().node.raft().term());
+    }
+
     @Test
-    void shouldNotRotateLeadershipWhenAllDisksAreSlow() {
-        cluster.members.forEach(member -> member.fsyncNs = SLOW_NS);
-        for (int i = 0; i < 6; i++) {
-            write(cluster.leader(), 10_000);
-        }
-        long handOvers = cluster.members.stream()
-                .mapToLong(member -> member.node.nodeAgent().transferCount())
-                .sum();
-        assertTrue(handOvers <= 2, "hand-overs: " + handOvers);
+    void shouldKeepLeadershipWhenEveryQuorumNeedsItsSlowDisk() {
+        Member leader = cluster.leader();
+        cluster.follower().kill();
+        leader.fsyncNs = 4 * SLOW_NS;
+        write(leader, 10_000);
+        assertEquals(0, leader.node.nodeAgent().transferCount());
     }
 
     @Test

@@ -158,6 +158,18 @@ final class ColdReadsTest {
     }
 
     @Test
+    void shouldReportThatTheDiskHangsAfterAMinute() {
+        evict(leader);
+        leader.put(1, "key5", "new");
+        assertEquals("etcdserver: request timed out", leader.answer().replaceAll(",.*", ""));
+        cluster.rounds(50_000);
+        assertTrue(statusErrors().startsWith("stele: cannot apply: entry"), statusErrors());
+        cluster.rounds(4_000);
+        assertTrue(statusErrors().startsWith("stele: cannot apply: the disk hangs"), statusErrors());
+        endReadsUntil(() -> statusErrors().isEmpty());
+    }
+
+    @Test
     void shouldDropTheDiskReadsOfAClientThatHasLeft() {
         evict(leader);
         SimClient client = send(Caller.ANONYMOUS, AuthRequests.of(Request.get("key5")));

@@ -1,0 +1,156 @@
+package io.stele.consensus;
+
+/**
+ * Decides when a member campaigns. The configured timeout is the least that it waits; the rest is measured.
+ *
+ * <pre>
+ *   always          1 to 2 configured timeouts, drawn at random
+ *   with a leader   + 1 round trip, in which a lost packet is sent again
+ *   in a pre-vote   + 1 round trip, during which it repeats its requests
+ *   after a vote    + 1 round trip, + 1.5 times what saving the vote took, because other voters have to save theirs,
+ *                   + 1 configured timeout after one election without a winner, and 3 after more
+ * </pre>
+ *
+ * <p>The timer stands still while the term and vote are being saved. Failed pre-votes do not lengthen it, so a cluster
+ * that was without a quorum for long elects as quickly as any other.
+ */
+final class ElectionTimer {
+    private static final int DOUBLINGS_MAX = 2;
+
+    /** In configured timeouts. Replies that were held up make the round trip seem longer than it is. */
+    private static final int ROUND_TRIP_MAX = 32;
+
+    /** The same bound while the member only waits, where too high an estimate would delay a failover. */
+    private static final int IDLE_ROUND_TRIP_MAX = 2;
+
+    /** What the member waits for. */
+    private enum Wait {
+        NOTHING,
+        HEARTBEAT,
+        HEARTBEAT_OF_STOPPED_LEADER,
+        PRE_VOTES,
+        OUTCOME
+    }
+
+    private final RaftConfig config;
+    private final Jitter jitter;
+    private int elapsed;
+    private int drawn;
+    private int deferredUntil;
+    private int roundTripTicks;
+    private int saveTicks;
+    private int votesWithoutLeader;
+    private Wait wait;
+
+    ElectionTimer(RaftConfig config, Jitter jitter) {
+        this.config = config;
+        this.jitter = jitter;
+        reset();
+    }
+
+    /** Starts again with a new random timeout. */
+    void reset() {
+        restart(Wait.NOTHING);
+        drawn = config.electionTicks() + jitter.below(config.electionTicks());
+    }
+
+    private void restart(Wait next) {
+        elapsed = 0;
+        deferredUntil = 0;
+        saveTicks = 0;
+        wait = next;
+    }
+
+    void tick(boolean isSaving) {
+        if (isSaving) {
+            saveTicks = Math.min(saveTicks + 1, Limits.ELECTION_TICKS_MAX);
+        } else if (elapsed < Integer.MAX_VALUE) {
+            elapsed++;
+        }
+    }
+
+    /** This member has heard from the leader, or has become it. */
+    void onLeader() {
+        restart(Wait.HEARTBEAT);
+        votesWithoutLeader = 0;
+    }
+
+    /** The leader's process appears to have exited, so a single missed heartbeat starts an election. */
+    void onLeaderStopped() {
+        wait = Wait.HEARTBEAT_OF_STOPPED_LEADER;
+    }
+
+    void onPreVote() {
+        restart(Wait.PRE_VOTES);
+    }
+
+    /** This member has cast its vote of the term, for itself or another. */
+    void onVote() {
+        restart(Wait.OUTCOME);
+        votesWithoutLeader = Math.min(votesWithoutLeader + 1, DOUBLINGS_MAX + 1);
+    }
+
+    /** Ends the longer wait after a vote. */
+    void stopAwaitingOutcome() {
+        if (awaitsOutcome()) {
+            wait = Wait.NOTHING;
+        }
+    }
+
+    /** Delays the campaign after granting a pre-vote. The delay is short, so that a rival cannot block it. */
+    void defer() {
+        deferredUntil = elapsed + config.electionTicks() / 2;
+    }
+
+    void roundTripTicks(long ticks) {
+        roundTripTicks = (int) Math.min(ticks, (long) ROUND_TRIP_MAX * config.electionTicks());
+    }
+
+    int roundTripTicks() {
+        return roundTripTicks;
+    }
+
+    /** How long to wait for a reply that needs no disk. */
+    int baseTicks() {
+        return config.electionTicks() + 2 * roundTripTicks;
+    }
+
+    int elapsed() {
+        return elapsed;
+    }
+
+    boolean isDue() {
+        return elapsed >= Math.max(deferredUntil, timeoutTicks());
+    }
+
+    private long timeoutTicks() {
+        long timeout = (long) drawn + replyTicks();
+        return switch (wait) {
+            case NOTHING -> drawn;
+            case HEARTBEAT, PRE_VOTES -> timeout;
+            case HEARTBEAT_OF_STOPPED_LEADER -> config.heartbeatTicks() + 1L;
+            case OUTCOME ->
+                timeout + saveTicks * 3L / 2 + ((1L << (votesWithoutLeader - 1)) - 1) * config.electionTicks();
+        };
+    }
+
+    boolean hasRecentContact() {
+        return wait != Wait.HEARTBEAT_OF_STOPPED_LEADER && elapsed < config.electionTicks();
+    }
+
+    /** Whether the answer to this member's campaign or vote may still be on its way. */
+    boolean isFresh() {
+        return elapsed <= config.electionTicks() / 2 + replyTicks();
+    }
+
+    /** Whether this member has voted, and has neither seen a leader nor campaigned since. */
+    boolean awaitsOutcome() {
+        return wait == Wait.OUTCOME;
+    }
+
+    private int replyTicks() {
+        return wait == Wait.PRE_VOTES
+                ? roundTripTicks
+                : Math.min(roundTripTicks, IDLE_ROUND_TRIP_MAX * config.electionTicks());
+    }
+}
