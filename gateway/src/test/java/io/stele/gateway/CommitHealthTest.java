@@ -42,6 +42,7 @@ final class CommitHealthTest implements ClientHandler {
                     frontEnd.protocols(PortUse.CLIENTS)));
     private final HttpClient client = HttpClient.newHttpClient();
     private ApiError refusal;
+    private String reason = REASON;
 
     @BeforeEach
     void start() {
@@ -77,6 +78,15 @@ final class CommitHealthTest implements ClientHandler {
         assertEquals(503, get("/livez").statusCode());
     }
 
+    @Test
+    void shouldStayLiveUntilTheDiskHangs() throws Exception {
+        reason = "stele: cannot apply: entry 7 has waited 12 s for a WAL fsync";
+        assertEquals(200, get("/livez").statusCode());
+        assertEquals(503, get("/readyz").statusCode());
+        reason = "stele: cannot apply: the disk hangs: entry 7 has waited 60 s for a WAL fsync";
+        assertEquals(503, get("/livez").statusCode());
+    }
+
     private HttpResponse<String> get(String path) throws Exception {
         var response = client.sendAsync(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + link.ports()[0] + path))
@@ -103,7 +113,7 @@ final class CommitHealthTest implements ClientHandler {
         }
         StatusReplyEncoder reply = new StatusReplyEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         reply.correlationId(ReplySplitter.correlationId(request, offset)).leaderId(2);
-        reply.serverVersion("").storageVersion("").errors(REASON);
+        reply.serverVersion("").storageVersion("").errors(reason);
         assertEquals(SendResult.QUEUED, link.send(connectionId, buffer, 0, reply.limit()));
     }
 

@@ -28,6 +28,8 @@ final class HealthChecks {
 
     private static final String DISK_STALL = "stele: cannot apply";
 
+    private static final String DISK_HANGS = DISK_STALL + ": the disk hangs";
+
     private final NodeCalls node;
     private final String version;
     private final HealthCounts counts;
@@ -166,7 +168,8 @@ final class HealthChecks {
                         if (stall == null) { // otherwise the read might hang too
                             read(true, failure -> done.accept(isExcused(failure) ? null : textOrNull(failure)));
                         } else {
-                            done.accept(stall);
+                            // A restart does not help a disk that is slow.
+                            done.accept(root.equals("/livez") && !stall.startsWith(DISK_HANGS) ? null : stall);
                         }
                     });
                 case "linearizable_read" ->

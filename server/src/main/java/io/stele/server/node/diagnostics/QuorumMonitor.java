@@ -28,6 +28,10 @@ final class QuorumMonitor {
     private long commitIndex;
     private long committedNs;
     private long healthyNs;
+
+    /** How long recent commits took. One that is no slower than twice that is not a problem, unless it times out. */
+    private long commitTookNs;
+
     private long reportedNs;
     private long timedOutNs;
     private long succeededNs;
@@ -91,6 +95,7 @@ final class QuorumMonitor {
         boolean hasCommitted = raft.commitIndex() != commitIndex;
         if (hasCommitted) {
             commitIndex = raft.commitIndex();
+            commitTookNs = Math.max(Math.min(nowNs - healthyNs, nowNs - committedNs), commitTookNs / 2);
             committedNs = nowNs;
         }
         hasTimedOut &= !hasCommitted && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
@@ -106,9 +111,13 @@ final class QuorumMonitor {
             }
             problem = null;
             healthyNs = nowNs;
-        } else if (hasTimedOut || problem != null || nowNs - healthyNs >= timeoutNs) {
+        } else if (hasTimedOut || problem != null || nowNs - healthyNs >= patienceNs()) {
             report("cannot commit: " + (commits || lacksStreamsToLeader() ? forwardingReason() : reason(nowNs)), nowNs);
         }
+    }
+
+    private long patienceNs() {
+        return Math.max(timeoutNs, Math.min(2 * commitTookNs, Envelope.TIMEOUT_NS));
     }
 
     private void report(String text, long nowNs) {
