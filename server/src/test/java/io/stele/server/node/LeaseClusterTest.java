@@ -143,13 +143,13 @@ class LeaseClusterTest {
         assertEquals(-1, timeToLive(node, 7));
     }
 
-    /** A sole member commits and applies a request in the cycle in which it polls it. */
     @Test
     void shouldNotChargeALeaseForTheTimeBeforeItsGrant() {
         start(1);
         Member node = cluster.leader();
         node.stop();
         cluster.electionTimeoutMs = 1000;
+
         node.start();
         cluster.leader();
         cluster.rounds(1000);
@@ -173,6 +173,34 @@ class LeaseClusterTest {
         assertEquals(2, receiveKeepAlive(old), "forwarded to the new leader");
         cluster.rounds(1900);
         assertTrue(timeToLive(other, 7) >= 0);
+    }
+
+    @Test
+    void shouldRepeatAKeepAliveAndATimeToLiveQueryAtTheNextLeader() {
+        start(3);
+        Member old = cluster.leader();
+        List<Member> others = cluster.others(old);
+        grant(old, 7, 60);
+        others.forEach(other -> assertEquals(60, keepAlive(other, 7)));
+        old.pausedUntilNs = Long.MAX_VALUE;
+        sendKeepAlive(others.get(0), 7);
+        assertTrue(timeToLive(others.get(1), 7) >= 59);
+        assertEquals(60, receiveKeepAlive(others.get(0)));
+    }
+
+    @Test
+    void shouldRenewALeaseOnASoleMemberDuringALongFsync() {
+        start(1);
+        Member node = cluster.leader();
+        grant(node, 7, 2);
+        node.pauseFsync(6_000_000_000L);
+        node.put(2, "a", "1");
+        for (int i = 0; i < 5; i++) {
+            cluster.rounds(1000);
+            assertEquals(2, keepAlive(node, 7));
+        }
+        assertEquals("ok", node.answer());
+        assertEquals(2, keepAlive(node, 7));
     }
 
     private void asleep(Member sleeper, int rounds) {
@@ -391,6 +419,7 @@ class LeaseClusterTest {
 
     private long timeToLive(Member member, long leaseId) {
         UnsafeBuffer reply = ask(member, codec.leaseTimeToLive(leaseId, false).withId(1));
+        assertFalse(isError(reply), () -> error(reply));
         return new LeaseTimeToLiveReplyDecoder()
                 .wrapAndApplyHeader(reply, 0, replyHeader)
                 .ttl();

@@ -48,6 +48,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>A leader change does not end the wait at once. After a leadership transfer the former leader still answers what it
  * has proposed, and returns the rest ({@link ReturnedRequests}), which is then sent to its successor. The client is
  * told that the outcome is unknown only if the former leader has stopped, or has been silent for an election timeout.
+ * A request that is safe to repeat is sent to the next leader instead.
  */
 final class ForwardedRequests {
 
@@ -185,7 +186,7 @@ final class ForwardedRequests {
         Waiting added = new Waiting();
         added.requestId = requestId;
         envelope.enter(Stage.REPLICATION, nowNs);
-        added.envelope = envelope.keepHead();
+        added.envelope = isRepeatable(envelope) ? envelope.retain() : envelope.keepHead();
         added.deadlineNs = nowNs + Envelope.TIMEOUT_NS;
         added.leaderId = leaderId;
         added.term = raft.term();
@@ -227,7 +228,7 @@ final class ForwardedRequests {
 
     private void followLeader(long nowNs) {
         if (raft.leaderId() != seenLeaderId || raft.term() != seenTerm) {
-            long giveUpNs = leaderContactNs + config.electionTimeoutNs();
+            long giveUpNs = leaderContactNs + raft.replyTimeoutTicks(seenLeaderId) * config.tickNs();
             for (Waiting request : inOrder) {
                 if (request.leaderId == seenLeaderId && request.term == seenTerm && request.deadlineNs - giveUpNs > 0) {
                     request.deadlineNs = giveUpNs;
@@ -240,7 +241,20 @@ final class ForwardedRequests {
         leaderContactNs = nowNs - raft.leaderSilentTicks() * config.tickNs();
     }
 
-    /** Fails the requests whose reply will not come. */
+    /** These are the requests that need the leader but not the log. */
+    private static boolean isRepeatable(Envelope request) {
+        return request.type() == RequestType.LEASE_KEEP_ALIVE || request.type() == RequestType.LEASE_TIME_TO_LIVE;
+    }
+
+    private void repeatOrFail(Waiting request, ApiError error, long nowNs) {
+        if (isRepeatable(request.envelope) && request.nextPiece == 0 && !request.envelope.isExpired(nowNs)) {
+            held.hold(request.envelope, error, nowNs);
+        } else {
+            responder.fail(request.envelope, error);
+        }
+    }
+
+    /** Repeats or fails the requests whose reply will not come. */
     int doWork(long nowNs) {
         followLeader(nowNs);
         int workCount = returned.doWork(nowNs);
@@ -256,7 +270,7 @@ final class ForwardedRequests {
                 waiting.remove(oldest.requestId);
                 oldest.history.release();
                 ApiError error = leaderChanged ? ApiError.TIMEOUT_LEADER_LOST : ApiError.TIMEOUT;
-                responder.fail(oldest.envelope, error);
+                repeatOrFail(oldest, error, nowNs);
                 workCount++;
             }
         }
