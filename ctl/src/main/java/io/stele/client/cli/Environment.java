@@ -51,6 +51,7 @@ final class Environment {
             }
             values.put(flag.name(), checked(flag, name, value));
         }
+        ours.remove(ContextFile.VARIABLE);
         WatchCommand.VARIABLES.forEach(ours::remove);
         ours.forEach((name, value) -> console.complain("Warning: unrecognized environment variable " + Octets.utf8(name)
                 + (name.matches(".*(USER|PASS|PW|TOKEN|JWT|SECRET|KEY|CRED|AUTH).*") ? "" : "=" + value)));
@@ -60,6 +61,7 @@ final class Environment {
             }
         }
         addEtcdctlValues(environment, values);
+        ContextFile.addTo(values, environment);
         return values;
     }
 
