@@ -27,6 +27,7 @@ public final class Secrets {
             "(?s:-----BEGIN [A-Z0-9 ]{0,30}PRIVATE KEY-----.*?(-----END [A-Z0-9 ]{0,30}-----|\\z))", // PEM
             "(?s:\\{\\s*\"?(?i:primaryKeyId).*)", // a backup's key file
             "\\beyJ[\\w-]{8,}+\\.[\\w-]*+(\\.[\\w-]*+)?", // a JWT
+            "stele1_[\\w-]{40,}+", // a join token
             "(?<=(?i:Signature|Security-Token)=)[^\\s&'\",]++", // a signed URL
             // Base64 of a key file, as in a Kubernetes secret, or a session token. Paths have dots or dashes sooner.
             "(?<![A-Za-z0-9+/])(?=[a-z0-9+/]*+[A-Z])(?=[A-Z0-9+/]*+[a-z])[A-Za-z0-9+/]{100,}+={0,2}"));

@@ -11,6 +11,9 @@ import io.stele.server.config.GoInteger;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.config.Version;
+import io.stele.server.host.Host;
+import io.stele.server.host.HostLifecycle;
+import io.stele.server.host.RunningHost;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.RollbackDetectedException;
@@ -196,7 +199,9 @@ public final class Main implements Callable<Integer> {
     static int run(CommandLine commandLine, String[] args) {
         String[] today = EtcdFlags.today(commandLine.getCommandSpec(), args);
         try {
-            commandLine.setDefaultValueProvider(ServerOptions.defaults(System.getenv(), today));
+            if (!Subcommands.isForHost(List.of(args))) {
+                commandLine.setDefaultValueProvider(ServerOptions.defaults(System.getenv(), today));
+            }
         } catch (ConfigException e) {
             return exitCode(commandLine, e, List.of(args));
         }
@@ -265,12 +270,14 @@ public final class Main implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         long warmUpTimeoutNs = options.warmUpTimeoutNs();
         ServerConfig config = configure();
         CountDownLatch ended = new CountDownLatch(1);
         try {
-            return serve(config, warmUpTimeoutNs, ended);
+            return options.host().directory() == null
+                    ? serve(config, warmUpTimeoutNs, ended)
+                    : serveHost(warmUpTimeoutNs, ended);
         } finally {
             LogSetup.close();
             ended.countDown();
@@ -334,6 +341,21 @@ public final class Main implements Callable<Integer> {
         }
     }
 
+    /** Whatever its flags say, such a member never bootstraps. */
+    private int serveHost(long warmUpTimeoutNs, CountDownLatch ended) throws IOException, InterruptedException {
+        Host host = HostFile.hostOf(command.commandLine());
+        try (RunningHost running = new RunningHost(host)) {
+            HostLifecycle.Start start = new HostLifecycle(host).awaitStart();
+            command.findOption("--initial-cluster").setValue(start.initialCluster());
+            command.findOption("--initial-cluster-state").setValue("existing");
+            if (start.forcesNewCluster()) {
+                command.findOption("--force-new-cluster").setValue(true);
+            }
+            onLaunched = onLaunched.andThen(server -> running.onLaunched(server.node()));
+            return serve(options.fromFlags(), warmUpTimeoutNs, ended);
+        }
+    }
+
     private int serve(ServerConfig config, long warmUpTimeoutNs, CountDownLatch ended) throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
         String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
@@ -386,7 +408,7 @@ public final class Main implements Callable<Integer> {
     }
 
     /** An error would leave the threads that did start running, and so the process alive without serving. */
-    private static Server launch(ServerConfig config, long warmUpTimeoutNs) {
+    static Server launch(ServerConfig config, long warmUpTimeoutNs) {
         if (config.clientTls().hasCertificate() || config.peerTls().hasCertificate()) {
             NamelessCertificates.install(); // it loads every security provider
         }

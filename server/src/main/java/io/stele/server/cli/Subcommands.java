@@ -2,11 +2,21 @@ package io.stele.server.cli;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** The subcommands of {@code stele}, by name, so that a start reads the flags of only those that it needs. */
 final class Subcommands {
-    private static final List<Map.Entry<String, Class<?>>> ALL = List.of(
+    private static final List<Map.Entry<String, Class<?>>> FOR_HOSTS = List.of(
+            Map.entry("init", InitCommand.class),
+            Map.entry("join", JoinCommand.class),
+            Map.entry("token", HostCredentialCommands.Token.class),
+            Map.entry("replace", HostCredentialCommands.Replace.class),
+            Map.entry("certificate", HostCredentialCommands.ClientCertificate.class),
+            Map.entry("recover", HostRecoveryCommands.Recover.class),
+            Map.entry("restore", HostRecoveryCommands.Restore.class));
+
+    private static final List<Map.Entry<String, Class<?>>> OTHERS = List.of(
             Map.entry("local", LocalCommand.class),
             Map.entry("check", CheckCommand.class),
             Map.entry("snapshot", SnapshotCommand.class),
@@ -15,7 +25,16 @@ final class Subcommands {
             Map.entry("import-etcd", ImportCommand.class),
             Map.entry("rehearse", CdsTrainingCommand.class));
 
+    private static final List<Map.Entry<String, Class<?>>> ALL =
+            Stream.concat(FOR_HOSTS.stream(), OTHERS.stream()).toList();
+
     private Subcommands() {}
+
+    /** These work on the configuration file, so neither it nor the server's variables supply their flags. */
+    static boolean isForHost(List<String> args) {
+        return !args.isEmpty()
+                && FOR_HOSTS.stream().anyMatch(entry -> entry.getKey().equals(args.get(0)));
+    }
 
     /** Whether the arguments begin with a subcommand, and so have none of the server's flags. */
     static boolean isFirst(List<String> args) {

@@ -88,6 +88,9 @@ public final class ServerOptions {
     @Mixin
     private final TracingOptions tracing = new TracingOptions();
 
+    @Mixin
+    private final HostOptions host = new HostOptions();
+
     @Option(
             names = "--max-request-bytes",
             defaultValue = "1572864",
@@ -231,7 +234,12 @@ public final class ServerOptions {
         return cluster.discover(name, config.cluster()) ? fromFlags() : config;
     }
 
-    private ServerConfig fromFlags() {
+    public HostOptions host() {
+        return host;
+    }
+
+    /** Waits for no discovery token. */
+    public ServerConfig fromFlags() {
         if (threadingMode == ThreadingMode.INVOKER) {
             throw new ConfigException("--threading-mode must be SHARED or DEDICATED: INVOKER is for embedding");
         }

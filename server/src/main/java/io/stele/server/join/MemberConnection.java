@@ -7,6 +7,11 @@ import io.stele.server.config.Version;
 import io.stele.transport.ApiError;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthChangeRequestEncoder;
+import io.stele.transport.codec.AuthQuestion;
+import io.stele.transport.codec.AuthReadRequestEncoder;
+import io.stele.transport.codec.AuthReplyDecoder;
 import io.stele.transport.codec.AuthenticateReplyDecoder;
 import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.ClientHelloEncoder;
@@ -19,6 +24,7 @@ import io.stele.transport.codec.MemberListRequestEncoder;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.ServerHelloDecoder;
 import io.stele.transport.codec.SetCredentialsEncoder;
 import io.stele.transport.codec.StatusReplyDecoder;
@@ -181,6 +187,43 @@ public final class MemberConnection implements AutoCloseable {
     /** Needs the client port. */
     public void remove(long removedId) throws IOException {
         change(MemberOperation.REMOVE, removedId, "");
+    }
+
+    /** Removes a member and adds a learner in its place. Needs the client port. */
+    public void replace(long replacedId, String peerUrls) throws IOException {
+        change(MemberOperation.REPLACE, replacedId, peerUrls);
+    }
+
+    /** A change that takes no password and no keys. Needs the client port. */
+    public void changeAuth(AuthChange change, String name, String role) throws IOException {
+        byte[] nameBytes = name.getBytes(UTF_8);
+        byte[] roleBytes = role.getBytes(UTF_8);
+        byte[] none = new byte[0];
+        AuthChangeRequestEncoder request = new AuthChangeRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId)
+                .sessionId(0)
+                .sequence(0)
+                .change(change)
+                .permission(PermissionType.NULL_VAL);
+        request.flags().clear().noPassword(change == AuthChange.USER_ADD);
+        request.putName(nameBytes, 0, nameBytes.length)
+                .putRole(roleBytes, 0, roleBytes.length)
+                .putPasswordHash(none, 0, 0)
+                .putKey(none, 0, 0)
+                .putRangeEnd(none, 0, 0);
+        call(request.limit(), AuthReplyDecoder.TEMPLATE_ID);
+    }
+
+    /** Needs the client port. */
+    public boolean isAuthEnabled() throws IOException {
+        AuthReadRequestEncoder request = new AuthReadRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId)
+                .question(AuthQuestion.STATUS)
+                .putName(new byte[0], 0, 0);
+        UnsafeBuffer reply = call(request.limit(), AuthReplyDecoder.TEMPLATE_ID);
+        return new AuthReplyDecoder().wrapAndApplyHeader(reply, 0, header).enabled() != 0;
     }
 
     @Override

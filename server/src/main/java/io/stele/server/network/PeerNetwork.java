@@ -77,6 +77,7 @@ public final class PeerNetwork implements AutoCloseable {
                 .sparseFiles(LinuxMemory.INSTANCE)
                 .fallbackDirectory(PeerBuffers.onDisk(config.dataDirectory()))
                 .pathMtu(cluster.peerMtu())
+                .listensAlone(cluster.existing())
                 .frameLengthMax(FRAME_LENGTH_MAX)
                 .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)
                 .sockets(sockets)

@@ -29,7 +29,7 @@ import org.agrona.collections.LongArrayList;
  * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. From feature level 3
  * the {@link DatagramLayer} also authenticates each datagram, Aeron's control frames included.
  *
- * <p>The driver is launched only when the first peer is added.
+ * <p>The driver is launched only when the first peer is added, unless {@link PeerLinkContext#listensAlone} is set.
  */
 public final class AeronPeerLink implements PeerLink {
     /** Part of the wire protocol. */
@@ -260,7 +260,8 @@ public final class AeronPeerLink implements PeerLink {
 
     private int poll(PeerHandler newHandler, int limit, StreamKind last) {
         nowNs = context.clock.nanoTime();
-        if (driver == null && (isClosed || inOrder.isEmpty() || nowNs - nextLaunchNs < 0 || !launchAgain())) {
+        boolean isWanted = context.listensAlone || !inOrder.isEmpty();
+        if (driver == null && (isClosed || !isWanted || nowNs - nextLaunchNs < 0 || !launchAgain())) {
             return 0;
         }
         int workCount = 0;

@@ -25,6 +25,7 @@ public final class PeerLinkContext {
     Path directory;
     Path fallbackDirectory;
     boolean inMemory;
+    boolean listensAlone;
     int pathMtu = PATH_MTU_DEFAULT;
     int frameLengthMax = 16 * 1024 * 1024;
     boolean dedicated;
@@ -96,6 +97,12 @@ public final class PeerLinkContext {
     /** Bytes of the longest IP packet to a peer, headers included. */
     public PeerLinkContext pathMtu(int value) {
         pathMtu = value;
+        return this;
+    }
+
+    /** Whether to open the UDP port before there is a peer, so that it answers a joining host's {@link PathProbe}. */
+    public PeerLinkContext listensAlone(boolean value) {
+        listensAlone = value;
         return this;
     }
 

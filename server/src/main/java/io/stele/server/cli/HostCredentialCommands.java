@@ -1,0 +1,187 @@
+package io.stele.server.cli;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.ConfigException;
+import io.stele.server.host.ClusterCa;
+import io.stele.server.host.Contexts;
+import io.stele.server.host.Host;
+import io.stele.server.host.LocalAdmin;
+import io.stele.server.host.Owner;
+import io.stele.server.host.SystemUser;
+import io.stele.server.host.TokenStore;
+import io.stele.transport.PrintableText;
+import io.stele.transport.tls.CertificateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that issue join tokens and client certificates, on any member's host. */
+final class HostCredentialCommands {
+    private HostCredentialCommands() {}
+
+    /** Issues one token, and prints nothing but its join command. */
+    static final class NewToken {
+        @Option(names = "--ttl", paramLabel = "DURATION", description = "How long the token is valid (default: 2h).")
+        private String ttl;
+
+        void print(HostFile file, Host host, long replacedId) throws IOException {
+            Duration validity = ttl == null ? HostFile.TOKEN_TTL : HostFile.duration("--ttl", ttl);
+            file.print("stele join "
+                    + new TokenStore(host.directory())
+                            .issue(host.peerUrl(), Instant.now(), validity, replacedId)
+                            .encode());
+        }
+    }
+
+    /** {@code stele token}. */
+    @Command(
+            name = "token",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Print the command that adds one more host to this host's cluster.")
+    static final class Token implements Callable<Integer> {
+        @Mixin
+        private NewToken token;
+
+        @Option(names = "--revoke-all", description = "Instead, revoke all tokens that this host has issued.")
+        private boolean revokes;
+
+        @Mixin
+        private HostFile file;
+
+        @Override
+        public Integer call() throws IOException {
+            Host host = file.read();
+            if (revokes) {
+                new TokenStore(host.directory()).revokeAll();
+                file.print("Revoked the tokens of " + host.config().name() + ".");
+            } else {
+                token.print(file, host, 0);
+            }
+            return 0;
+        }
+    }
+
+    /** {@code stele replace NAME}. */
+    @Command(
+            name = "replace",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Print the command with which a new host takes a member's place. The member is"
+                    + " removed only when that host has passed its checks.")
+    static final class Replace implements Callable<Integer> {
+        @Parameters(paramLabel = "MEMBER", description = "The member's name or ID.")
+        private String name;
+
+        @Mixin
+        private NewToken token;
+
+        @Mixin
+        private HostFile file;
+
+        @Override
+        public Integer call() throws IOException {
+            Host host = file.read();
+            List<MemberRecord> members = new LocalAdmin(host).list();
+            List<MemberRecord> found = members.stream()
+                    .filter(member -> member.name().equals(name)
+                            || Long.toHexString(member.memberId()).equals(name))
+                    .toList();
+            if (found.size() != 1) {
+                throw new ConfigException("'" + name + "' must be the name or ID of exactly one of the members: "
+                        + members.stream()
+                                .map(member -> PrintableText.of(member.name()) + " ("
+                                        + Long.toHexString(member.memberId()) + ")")
+                                .collect(Collectors.joining(", ")));
+            }
+            if (found.get(0).peerUrls().contains(host.peerUrl().toString())) {
+                throw new ConfigException(name + " is this host; run the command on a member that stays");
+            }
+            token.print(file, host, found.get(0).memberId());
+            return 0;
+        }
+    }
+
+    /** {@code stele certificate USER}. */
+    @Command(
+            name = "certificate",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Issue or renew a client's certificate, with a context for stelectl. Creates the"
+                    + " user if it does not exist.")
+    static final class ClientCertificate implements Callable<Integer> {
+        @Parameters(paramLabel = "USER", description = "The user, which becomes the certificate's common name.")
+        private String user;
+
+        @Option(
+                names = "--role",
+                split = ",",
+                paramLabel = "ROLE",
+                description = "Existing roles to grant to the user.")
+        private final List<String> roles = new ArrayList<>();
+
+        @Option(
+                names = "--out",
+                paramLabel = "DIR",
+                description = "Directory for ca.crt, USER.crt, USER.key and context (default: ./USER).")
+        private Path out;
+
+        @Option(
+                names = "--validity",
+                paramLabel = "DURATION",
+                defaultValue = "8760h",
+                description = "Lifetime of the certificate (default: ${DEFAULT-VALUE}).")
+        private String validity;
+
+        @Mixin
+        private HostFile file;
+
+        @Override
+        public Integer call() throws IOException {
+            Duration lifetime = HostFile.duration("--validity", validity);
+            if (!user.matches("\\w[\\w.:@+-]{0,63}") || user.equals(ClusterCa.MEMBER_NAME) || user.equals("ca")) {
+                throw new ConfigException(
+                        "USER must have up to 64 letters, digits or characters of _.:@+-, and must not be ca or "
+                                + ClusterCa.MEMBER_NAME);
+            }
+            Host host = file.read();
+            Path directory = out == null ? Path.of(user) : out;
+            if (Files.exists(directory.resolve("ca.key"))) {
+                throw new ConfigException("--out: " + directory + " holds a CA; choose another directory");
+            }
+            LocalAdmin admin = new LocalAdmin(host);
+            admin.addUser(user, roles);
+            String endpoints = admin.list().stream()
+                    .flatMap(member -> member.clientUrls().stream())
+                    .filter(url -> url.startsWith("https://"))
+                    .collect(Collectors.joining(","));
+
+            SystemUser caller = SystemUser.behindSudo();
+            (caller == null ? Owner.CALLER : caller.owner()).createDirectories(directory, Owner.PRIVATE_DIRECTORY);
+            Owner owner = Owner.of(directory);
+            CertificateFiles names = new CertificateFiles(Path.of(user + ".crt"), Path.of(user + ".key"));
+            CertificateFiles files =
+                    new CertificateFiles(directory.resolve(names.certFile()), directory.resolve(names.keyFile()));
+            X509Certificate issued = ClusterCa.load(host.directory()).issueClient(files, owner, user, lifetime);
+            owner.write(
+                    directory.resolve("ca.crt"),
+                    Files.readString(host.directory().caCertificate()),
+                    Owner.PUBLIC);
+            Contexts.write(directory.resolve("context"), owner, endpoints, Path.of("ca.crt"), names);
+            file.print("Wrote " + files.certFile() + ", valid until "
+                    + issued.getNotAfter().toInstant() + ", with its key, ca.crt and context.");
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.stele.server.cli;
+
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** What {@code stele restore} and {@code stele cluster restore} restore from. */
+final class RestoreSourceOptions {
+    private static final String OWN_FLAGS = "--?(name|data-dir|wal-dir|set-aside|initial-.*)(=.*)?";
+
+    @Option(
+            names = "--snapshot",
+            paramLabel = "FILE",
+            description = "A Stele or etcd snapshot. Its revision is raised by 1000000000 and marked as compacted,"
+                    + " unless a FLAG is --bump-revision.")
+    private Path snapshot;
+
+    @Parameters(
+            paramLabel = "FLAG",
+            description = "Flags of 'stele backup restore', such as --to-time, or of 'stele snapshot restore'.")
+    private final List<String> more = new ArrayList<>();
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    /** The command that restores a cluster of this one member. {@code server} has the member's flags. */
+    List<String> arguments(CommandSpec server, InitialMember member, Path dataDirectory) {
+        for (String flag : more) {
+            if (flag.matches(OWN_FLAGS) || flag.matches("-h|-V|--help|--version")) {
+                throw new ConfigException("'" + spec.qualifiedName() + "' does not pass on " + flag.split("=", 2)[0]);
+            }
+        }
+        List<String> arguments = new ArrayList<>();
+        if (snapshot == null) {
+            arguments.addAll(List.of("backup", "restore"));
+            arguments.addAll(backupFlags(server));
+        } else {
+            arguments.addAll(
+                    List.of("snapshot", "restore", snapshot.toAbsolutePath().toString()));
+            if (more.stream().noneMatch(flag -> flag.matches("--?bump-revision(=.*)?"))) {
+                arguments.addAll(List.of("--bump-revision=1000000000", "--mark-compacted"));
+            }
+        }
+        arguments.addAll(more);
+        ListenUrl url = member.peerUrls().get(0);
+        arguments.addAll(List.of(
+                "--name=" + member.name(),
+                "--data-dir=" + dataDirectory,
+                "--initial-advertise-peer-urls=" + url,
+                "--initial-cluster=" + member.name() + "=" + url,
+                "--initial-cluster-token=" + UUID.randomUUID()));
+        return arguments;
+    }
+
+    /** The server's values of the backup flags that a restore has too. */
+    private static List<String> backupFlags(CommandSpec server) {
+        CommandSpec restore = new CommandLine(new BackupRestoreCommand()).getCommandSpec();
+        List<String> flags = new ArrayList<>();
+        for (OptionSpec option : server.options()) {
+            String name = option.longestName();
+            Object value = option.getValue();
+            if (name.startsWith("--backup-") && restore.findOption(name) != null && value != null) {
+                flags.add(name + "=" + value);
+            }
+        }
+        return flags.stream().filter(flag -> !flag.endsWith("=")).toList();
+    }
+}

@@ -1,0 +1,44 @@
+package io.stele.server.cli;
+
+import io.stele.server.config.ConfigException;
+import io.stele.server.host.Host;
+import io.stele.server.host.SystemdUnit;
+import java.io.IOException;
+import java.time.Duration;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The flags of the commands that start the host's service. */
+final class UnitOptions {
+    @Option(names = "--no-start", description = "Do not stop or start the systemd service.")
+    private boolean noStart;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    private Duration timeout;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            defaultValue = "10m",
+            description = "How long to wait until the member serves as a voter (default: ${DEFAULT-VALUE}).")
+    void timeout(String text) {
+        try {
+            timeout = HostFile.duration("--timeout", text);
+        } catch (ConfigException e) {
+            throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    SystemdUnit of(HostFile file) {
+        return new SystemdUnit(file.path(), !noStart, file::print);
+    }
+
+    /** False if the operator has to start the member. */
+    boolean start(HostFile file, Host host) throws IOException, InterruptedException {
+        return of(file).start(host, timeout);
+    }
+}

@@ -1,0 +1,194 @@
+package io.stele.server.host;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.server.config.ConfigException;
+import io.stele.transport.tls.CertificateFiles;
+import io.stele.transport.tls.CertificateSigner;
+import io.stele.transport.tls.Certificates;
+import io.stele.transport.tls.Pem;
+import io.stele.transport.tls.TlsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The CA that {@code stele init} created. Every member has its key, and signs its own certificates. So a renewal needs
+ * no quorum and no network, and works after all hosts were off for longer than their certificates last.
+ */
+public final class ClusterCa {
+    /** The common name by which members tell each other from clients. */
+    public static final String MEMBER_NAME = "stele-member";
+
+    public static final String ROOT = "root";
+
+    private static final Duration VALIDITY = Duration.ofDays(30 * 365);
+
+    private final HostDirectory directory;
+    private final X509Certificate certificate;
+    private final PrivateKey key;
+
+    private ClusterCa(HostDirectory directory, X509Certificate certificate, PrivateKey key) {
+        this.directory = directory;
+        this.certificate = certificate;
+        this.key = key;
+    }
+
+    public static void create(HostDirectory directory, Instant now) throws IOException {
+        KeyPair keys = CertificateSigner.newKeys();
+        String name = "stele-ca-" + UUID.randomUUID();
+        X509Certificate certificate = new CertificateSigner(name, keys)
+                .sign(CertificateSigner.Use.AUTHORITY, name, List.of(), keys.getPublic(), now, now.plus(VALIDITY));
+        install(directory, pem(certificate), pem(keys.getPrivate()));
+    }
+
+    /** Discards this host's certificates, so that it gets new keys even if it is a copy of another host. */
+    static void install(HostDirectory directory, String bundle, String key) throws IOException {
+        Owner.delete(directory.member().certFile());
+        Owner.delete(directory.admin().certFile());
+        directory.owner().write(directory.caKey(), key, Owner.PRIVATE);
+        directory.owner().write(directory.caCertificate(), bundle, Owner.PUBLIC);
+    }
+
+    /** While the CA is being replaced, the bundle has two certificates. The one that belongs to the key signs. */
+    public static ClusterCa load(HostDirectory directory) {
+        PrivateKey key = Pem.privateKey(directory.caKey());
+        for (X509Certificate certificate : Pem.certificates(directory.caCertificate())) {
+            if (isPair(key, certificate)) {
+                return new ClusterCa(directory, certificate, key);
+            }
+        }
+        throw new TlsException(directory.caKey() + " belongs to no certificate in " + directory.caCertificate());
+    }
+
+    /** The SHA-256 of a CA's public key, as in RFC 7469. */
+    static String pin(X509Certificate authority) {
+        return JoinToken.sha256(authority.getPublicKey().getEncoded());
+    }
+
+    String pin() {
+        return pin(certificate);
+    }
+
+    /** A code for the text that only members can make or check. */
+    String authenticate(String text) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key.getEncoded(), mac.getAlgorithm()));
+            return HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new TlsException("this JVM has no HMAC-SHA256", e);
+        }
+    }
+
+    /** Keeps the key that the files have, so that a running client never sees a pair that does not match. */
+    public X509Certificate issueClient(CertificateFiles files, Owner owner, String user, Duration validity)
+            throws IOException {
+        if (user.equals(MEMBER_NAME)) {
+            throw new ConfigException("the name " + MEMBER_NAME + " is reserved for members");
+        }
+        return issue(files, owner, user, List.of(), Instant.now(), validity);
+    }
+
+    /** Renews the host's two certificates where necessary. The member's keeps the names that it has. */
+    List<Path> renew(List<String> names, Instant now, Duration validity) throws IOException {
+        List<Path> renewed = new ArrayList<>();
+        X509Certificate member = usable(directory.member());
+        List<String> missing = names.stream()
+                .filter(name -> member == null || !Certificates.isValidFor(member, name))
+                .distinct()
+                .toList();
+        if (!missing.isEmpty() || isDue(member, now, validity)) {
+            Set<String> all = new LinkedHashSet<>(member == null ? List.of() : Certificates.hosts(member));
+            all.addAll(missing);
+            issue(directory.member(), directory.owner(), MEMBER_NAME, List.copyOf(all), now, validity);
+            renewed.add(directory.member().certFile());
+        }
+        if (isDue(usable(directory.admin()), now, validity)) {
+            issue(directory.admin(), directory.owner(), ROOT, List.of(), now, validity);
+            renewed.add(directory.admin().certFile());
+        }
+        return renewed;
+    }
+
+    private boolean isDue(X509Certificate leaf, Instant now, Duration validity) {
+        return leaf == null
+                || !isSignedBy(leaf, certificate)
+                || leaf.getNotBefore().toInstant().isAfter(now)
+                || leaf.getNotAfter().toInstant().isBefore(now.plus(validity.dividedBy(2)));
+    }
+
+    static boolean isSignedBy(X509Certificate leaf, X509Certificate authority) {
+        try {
+            leaf.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private X509Certificate issue(
+            CertificateFiles files, Owner owner, String name, List<String> hosts, Instant now, Duration validity)
+            throws IOException {
+        X509Certificate previous = usable(files);
+        PublicKey publicKey;
+        if (previous == null) {
+            KeyPair keys = CertificateSigner.newKeys();
+            owner.write(files.keyFile(), pem(keys.getPrivate()), Owner.PRIVATE);
+            publicKey = keys.getPublic();
+        } else {
+            publicKey = previous.getPublicKey();
+        }
+        boolean isMember = name.equals(MEMBER_NAME);
+        CertificateSigner.Use use = isMember ? CertificateSigner.Use.SERVER_AND_CLIENT : CertificateSigner.Use.CLIENT;
+        X509Certificate issued =
+                new CertificateSigner(certificate, key).sign(use, name, hosts, publicKey, now, now.plus(validity));
+        // A joining host knows only the CA's hash, so a member presents the CA too.
+        owner.write(files.certFile(), pem(issued) + (isMember ? pem(certificate) : ""), Owner.PUBLIC);
+        return issued;
+    }
+
+    /** Null if a file is missing, or a crash came between writing the two. */
+    private static X509Certificate usable(CertificateFiles files) {
+        if (!Files.exists(files.certFile()) || !Files.exists(files.keyFile())) {
+            return null;
+        }
+        X509Certificate leaf = Pem.certificates(files.certFile()).get(0);
+        return isPair(Pem.privateKey(files.keyFile()), leaf) ? leaf : null;
+    }
+
+    private static boolean isPair(PrivateKey key, X509Certificate certificate) {
+        try {
+            return Certificates.isKeyPair(key, certificate.getPublicKey());
+        } catch (GeneralSecurityException e) {
+            throw new TlsException("cannot use " + Certificates.describe(certificate) + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static String pem(PrivateKey key) {
+        return Pem.text("PRIVATE KEY", key.getEncoded());
+    }
+
+    private static String pem(X509Certificate certificate) {
+        try {
+            return Pem.text("CERTIFICATE", certificate.getEncoded());
+        } catch (GeneralSecurityException e) {
+            throw new TlsException("cannot encode " + Certificates.describe(certificate), e);
+        }
+    }
+}

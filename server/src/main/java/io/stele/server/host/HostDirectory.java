@@ -1,0 +1,127 @@
+package io.stele.server.host;
+
+import io.stele.server.config.InitialMember;
+import io.stele.transport.PrivateFiles;
+import io.stele.transport.tls.CertificateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The directory of {@code --host-dir}. It is apart from the data, so a host that loses its data disk still knows its
+ * cluster. The service's user owns it, because the member renews the certificates.
+ *
+ * <pre>
+ *  ca.crt, ca.key           the cluster's CA; the same on every member
+ *  member.crt, member.key   this member's
+ *  admin.crt, admin.key     the user root's, on this host
+ *  context                  stelectl's settings for that user
+ *  tokens/                  a record of each join token that this host has issued
+ *  host-id                  a random secret, by which a repeated join shows that it comes from the same host
+ *  setup                    what set this host up: "init", or the hash of the join token
+ *  members                  the last known members, as for --initial-cluster; written last, so it completes the set-up
+ *  recover-request          the names of the lost members, while 'stele recover' waits for the member's next start
+ * </pre>
+ */
+public record HostDirectory(Path path) {
+    public static final String SET_UP_BY_INIT = "init";
+
+    public Path caCertificate() {
+        return path.resolve("ca.crt");
+    }
+
+    Path caKey() {
+        return path.resolve("ca.key");
+    }
+
+    public CertificateFiles member() {
+        return new CertificateFiles(path.resolve("member.crt"), path.resolve("member.key"));
+    }
+
+    CertificateFiles admin() {
+        return new CertificateFiles(path.resolve("admin.crt"), path.resolve("admin.key"));
+    }
+
+    public Path context() {
+        return path.resolve("context");
+    }
+
+    Path tokens() {
+        return path.resolve("tokens");
+    }
+
+    Path recoverRequest() {
+        return path.resolve("recover-request");
+    }
+
+    public Owner owner() throws IOException {
+        return Owner.of(path);
+    }
+
+    /** Creates the directory if necessary, and keeps other commands out until the result is closed. */
+    public Closeable lock(Owner owner) throws IOException {
+        Owner.CALLER.createDirectories(path, Owner.PUBLIC_DIRECTORY);
+        Path file = PrivateFiles.touch(path.resolve(".lock"));
+        if (!isSetUp()) {
+            owner.takeAll(path);
+        }
+        FileChannel lock = FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        if (lock.tryLock() == null) {
+            lock.close();
+            throw new IOException("another stele command is changing " + path + "; wait until it has ended");
+        }
+        return lock;
+    }
+
+    public boolean isSetUp() {
+        return Files.exists(path.resolve("members"));
+    }
+
+    /** Empty if no set-up has begun. */
+    public String setUpBy() throws IOException {
+        return read("setup");
+    }
+
+    /** From now until {@link #saveMembers}, the member does not start. */
+    public void beginSetUp(String by) throws IOException {
+        Owner.delete(path.resolve("members"));
+        Owner.delete(recoverRequest());
+        new TokenStore(this).revokeAll();
+        owner().write(path.resolve("setup"), by + "\n", Owner.PRIVATE);
+    }
+
+    /** Empty if there is none yet. */
+    String hostId() throws IOException {
+        return read("host-id");
+    }
+
+    /** A new token gets a new ID, so that hosts which were cloned from one image differ. */
+    String hostIdFor(JoinToken token) throws IOException {
+        if (!hostId().startsWith(token.id())) {
+            owner().write(path.resolve("host-id"), token.id() + " " + UUID.randomUUID() + "\n", Owner.PRIVATE);
+        }
+        return hostId();
+    }
+
+    public List<InitialMember> members() throws IOException {
+        return InitialMember.parseList(path.resolve("members").toString(), read("members"));
+    }
+
+    public void saveMembers(List<InitialMember> members) throws IOException {
+        String text = MemberLists.format(members);
+        if (!text.equals(read("members"))) {
+            owner().write(path.resolve("members"), text + "\n", Owner.PUBLIC);
+        }
+    }
+
+    private String read(String name) throws IOException {
+        Path file = path.resolve(name);
+        return Files.exists(file) ? Files.readString(file).strip() : "";
+    }
+}

@@ -1,0 +1,140 @@
+package io.stele.server.host;
+
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.InitialMember;
+import io.stele.server.lifecycle.Roster;
+import io.stele.server.lifecycle.Surveyor;
+import io.stele.server.lifecycle.rules.RecoveryRequest;
+import io.stele.server.lifecycle.rules.RecoveryRule;
+import io.stele.server.lifecycle.rules.Sighting;
+import io.stele.server.lifecycle.rules.StartRule;
+import io.stele.server.lifecycle.rules.Survey;
+import io.stele.server.lifecycle.rules.VolumeState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the chart's rules to a host. Its roster is the last known member list, and it has no way to bootstrap. */
+public final class HostLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(HostLifecycle.class);
+    private static final int SELF = 0;
+    private static final long POLL_MS = 2_000;
+    private static final long REQUEST_AGE_MS_MAX = TimeUnit.MINUTES.toMillis(10);
+
+    /**
+     * How the member starts.
+     *
+     * @param initialCluster the members to ask while it has no list of its own
+     */
+    public record Start(String initialCluster, boolean forcesNewCluster) {}
+
+    private final Host host;
+    private final List<InitialMember> members;
+
+    public HostLifecycle(Host host) throws IOException {
+        this.host = host;
+        members = host.members();
+    }
+
+    /** Waits while the data directory is empty and no quorum lists this host. */
+    public Start awaitStart() throws IOException, InterruptedException {
+        boolean recovers = takeRecoveryRequest();
+        String logged = "";
+        while (!host.hasData()) {
+            Survey survey = survey();
+            StartRule.Decision decision =
+                    StartRule.decide(SELF, new VolumeState(VolumeState.Data.NONE, false, null), survey);
+            if (decision.action() == StartRule.Action.JOIN) {
+                LOG.info("the data directory is empty, and the quorum lists this host; copying the data from it");
+                // A member without a quorum could name an earlier member at this address.
+                List<InitialMember> asked = IntStream.range(0, members.size())
+                        .filter(i -> i == SELF || survey.pod(i).state() == Sighting.State.QUORUM)
+                        .mapToObj(members::get)
+                        .toList();
+                return new Start(MemberLists.format(asked), false);
+            }
+            String reason = reasonToWait(decision, survey);
+            if (!reason.equals(logged)) {
+                LOG.warn(
+                        "waiting: the data directory {} is empty, and {}",
+                        host.config().dataDirectory(),
+                        reason);
+                logged = reason;
+            }
+            Thread.sleep(POLL_MS);
+        }
+        return new Start(MemberLists.format(members), recovers);
+    }
+
+    /** Throws unless this host may begin a new cluster now. */
+    public void check(RecoveryRequest.Kind kind, List<String> lost) {
+        Survey survey = survey();
+        Set<String> others = new TreeSet<>();
+        members.forEach(member -> others.add(member.name()));
+        survey.pods().forEach(list -> list.members().forEach(member -> others.add(member.name())));
+        others.removeAll(List.of("", host.config().name()));
+        for (String name : lost) {
+            if (!others.contains(name)) {
+                throw new ConfigException("--lost: '" + name + "' is none of the other members, " + others);
+            }
+        }
+        String refusal = RecoveryRule.refusal(new RecoveryRequest(kind, lost, false), SELF, host.hasData(), survey);
+        if (refusal != null) {
+            throw new IllegalStateException("refusing to begin a new cluster: " + forHosts(refusal));
+        }
+    }
+
+    /** The member checks the request again at its next start, and follows it as the service's user. */
+    public void requestRecovery(List<String> lost) throws IOException {
+        host.directory().owner().write(host.directory().recoverRequest(), String.join("\n", lost), Owner.PRIVATE);
+    }
+
+    /** Forgets what belonged to the cluster before a restore. */
+    public void onRestored() throws IOException {
+        Owner.delete(host.directory().recoverRequest());
+        host.directory().saveMembers(List.of(host.self()));
+    }
+
+    /** The request is gone before the member starts, so a crash can lose it but never repeat it. */
+    private boolean takeRecoveryRequest() throws IOException {
+        Path file = host.directory().recoverRequest();
+        if (!Files.exists(file)) {
+            return false;
+        }
+        long ageMs = Math.abs(
+                System.currentTimeMillis() - Files.getLastModifiedTime(file).toMillis());
+        RecoveryRequest request =
+                new RecoveryRequest(RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX);
+        VolumeState.Data data = host.hasData() ? VolumeState.Data.UNREADABLE : VolumeState.Data.NONE;
+        StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), survey());
+        Owner.delete(file);
+        LOG.warn("stele recover: {}", forHosts(decision.reason()));
+        return decision.action() == StartRule.Action.RECOVER;
+    }
+
+    private Survey survey() {
+        return new Surveyor(new Roster(members, members.size()), host.config().peerTls()).survey();
+    }
+
+    /** The rule's own reasons for waiting name the chart's commands. */
+    private static String reasonToWait(StartRule.Decision decision, Survey survey) {
+        if (decision.action() == StartRule.Action.REFUSE) {
+            return forHosts(decision.reason());
+        }
+        return survey.quorum() != null
+                ? "this host is not a member; run 'stele join' with a new token"
+                : "no quorum answers; mount the data disk or start the other members, or else run"
+                        + " 'stele recover' on a host that has data, or 'stele restore'";
+    }
+
+    private static String forHosts(String reason) {
+        return reason.replaceAll("\\b(a|that|this|these) pod", "$1 host");
+    }
+}

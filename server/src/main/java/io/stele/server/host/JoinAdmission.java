@@ -1,0 +1,121 @@
+package io.stele.server.host;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.ListenUrl;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Turns a token into one member. The token is claimed durably before the membership changes, and every step may be
+ * repeated by the host that has claimed it. So a crash or a lost reply never admits a second host, or the same one
+ * twice.
+ */
+final class JoinAdmission {
+    /** The membership, as a quorum confirms it. */
+    interface Members {
+        List<MemberRecord> list() throws IOException;
+
+        /** Adds a learner that the leader promotes, in place of a member unless that is 0. */
+        void add(ListenUrl peerUrl, long replacedId) throws IOException;
+    }
+
+    /**
+     * A host that wants to join.
+     *
+     * @param isNameFixed whether the operator chose the name; otherwise it is made unique
+     */
+    record Applicant(String secret, String hostId, String name, boolean isNameFixed, ListenUrl peerUrl) {
+        @Override
+        public String toString() {
+            return name + " at " + peerUrl;
+        }
+    }
+
+    /**
+     * What a join would do.
+     *
+     * @param others the members that stay beside the new one
+     * @param added the new member, if it is listed already
+     */
+    record Plan(TokenStore.Entry token, String name, List<MemberRecord> others, MemberRecord added, long replacedId) {}
+
+    private final TokenStore tokens;
+    private final Members members;
+
+    JoinAdmission(TokenStore tokens, Members members) {
+        this.tokens = tokens;
+        this.members = members;
+    }
+
+    /** Changes nothing. */
+    Plan plan(Applicant host, Instant now) throws IOException {
+        TokenStore.Entry token = tokens.check(host.secret(), host.hostId(), now);
+        if (token.isClaimed() && !token.peerUrl().equals(host.peerUrl().toString())) {
+            throw TokenStore.used(token);
+        }
+        List<MemberRecord> others = new ArrayList<>(members.list());
+        boolean replaces = others.removeIf(member -> member.memberId() == token.replacedId());
+        MemberRecord added = MemberLists.at(others, host.peerUrl());
+        if (token.memberId() != 0
+                && (added == null
+                        || added.memberId() != token.memberId()
+                        || !added.name().isEmpty())) {
+            throw TokenStore.used(token);
+        }
+        // A member that has never started is what an abandoned join left, and the host takes its place.
+        if (added != null && (replaces || !added.name().isEmpty())) {
+            String name = added.name().isEmpty() ? Long.toHexString(added.memberId()) : added.name();
+            throw new JoinRefusedException("member " + name + " already has the address " + host.peerUrl()
+                    + "; to take its place, get a token with 'stele replace " + name + "' on another member");
+        }
+        if (token.replacedId() != 0 && !replaces && added == null) {
+            throw new JoinRefusedException(
+                    "the member that this token replaces has already left the cluster; to add this host,"
+                            + " get a token with 'stele token'");
+        }
+        others.remove(added);
+        return new Plan(token, name(host, others), others, added, replaces ? token.replacedId() : 0);
+    }
+
+    synchronized Plan admit(Applicant host, Instant now) throws IOException {
+        Plan plan = plan(host, now);
+        if (host.hostId().isEmpty()) {
+            throw new JoinRefusedException("the request has no host ID");
+        }
+        tokens.save(plan.token().claimedBy(host.hostId(), plan.name(), host.peerUrl()));
+        if (plan.added() == null) {
+            members.add(host.peerUrl(), plan.replacedId());
+        }
+        Plan done = plan(host, now);
+        if (done.added() == null) {
+            throw new JoinRefusedException("the new member was removed at once; run the command again");
+        }
+        tokens.save(done.token().admitted(done.added().memberId()));
+        return done;
+    }
+
+    /** A member publishes its name only when it starts, so the tokens have the names of those that are joining. */
+    private String name(Applicant host, List<MemberRecord> others) throws IOException {
+        Set<String> taken = new HashSet<>();
+        List<TokenStore.Entry> entries = tokens.all();
+        for (MemberRecord other : others) {
+            taken.add(other.name());
+            entries.stream()
+                    .filter(entry -> other.name().isEmpty() && other.peerUrls().contains(entry.peerUrl()))
+                    .forEach(entry -> taken.add(entry.name()));
+        }
+        if (host.isNameFixed() && taken.contains(host.name())) {
+            throw new JoinRefusedException("the cluster already has a member named " + host.name()
+                    + "; choose another --name, or get a token with 'stele replace " + host.name() + "'");
+        }
+        String name = host.name();
+        for (int number = 2; taken.contains(name); number++) {
+            name = host.name() + "-" + number;
+        }
+        return name;
+    }
+}

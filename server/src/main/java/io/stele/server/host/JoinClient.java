@@ -1,0 +1,98 @@
+package io.stele.server.host;
+
+import io.stele.server.config.InitialMember;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+
+/** A new host's requests to the member that issued its token; see {@link JoinRequests}. */
+public final class JoinClient {
+    /** What the cluster has given to the host that it admitted. */
+    public static final class Admitted {
+        private final Fields reply;
+
+        private Admitted(Fields reply) {
+            this.reply = reply;
+        }
+
+        /** The new member first. */
+        public List<InitialMember> members() {
+            return InitialMember.parseList("the member list", reply.text("members"));
+        }
+
+        public void installCa(HostDirectory directory) throws IOException {
+            ClusterCa.install(directory, reply.text("ca"), reply.text("ca-key"));
+        }
+    }
+
+    private final JoinToken token;
+    private final Host host;
+    private final Fields request;
+    private final Fields plan;
+
+    /** Throws if the cluster would refuse the host. Changes nothing. */
+    public JoinClient(JoinToken token, Host host, boolean isNameFixed) throws IOException {
+        this.token = token;
+        this.host = host;
+        request = new Fields()
+                .with("secret", token.secret())
+                .with("host-id", host.directory().hostId())
+                .with("name", host.config().name())
+                .with("name-is-fixed", isNameFixed)
+                .with("peer-url", host.peerUrl());
+        plan = call("plan");
+    }
+
+    /** The address from which this host reaches the token's issuer. */
+    public static InetAddress sourceAddress(JoinToken token) throws IOException {
+        try (JoinConnection issuer = open(token)) {
+            return issuer.localAddress();
+        }
+    }
+
+    public Duration certificateValidity() throws IOException {
+        return Duration.ofSeconds(plan.number("certificate-seconds"));
+    }
+
+    /** Checks the paths to and from each running member. */
+    public void checkMembers(Preflight preflight) throws IOException {
+        Fields ticket = new Fields()
+                .with("peer-url", host.peerUrl())
+                .with("ticket", plan.text("ticket"))
+                .with("ticket-expiry", plan.text("ticket-expiry"));
+        for (InitialMember member : InitialMember.parseList("the member list", plan.text("down"))) {
+            preflight.warn("member " + member.name() + " is down, so the path to it is not checked");
+        }
+        ProbeResponder responder = new ProbeResponder(host.listenPeerUrl());
+        try (responder) {
+            for (InitialMember member : InitialMember.parseList("the member list", plan.text("running"))) {
+                preflight.checkMember(member, token.pin(), ticket);
+            }
+        }
+    }
+
+    /** Uses the token up. The host directory must exist. */
+    public Admitted admit() throws IOException {
+        request.with("host-id", host.directory().hostIdFor(token));
+        return new Admitted(call("admit"));
+    }
+
+    private Fields call(String kind) throws IOException {
+        try (JoinConnection issuer = open(token)) {
+            return issuer.call(request.with("request", kind));
+        }
+    }
+
+    private static JoinConnection open(JoinToken token) throws IOException {
+        try {
+            return JoinConnection.open(token.issuer(), token.pin());
+        } catch (JoinRefusedException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + "; if that host is lost, get a token with 'stele replace NAME' on another member",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.stele.server.host;
+
+import io.stele.server.config.ListenUrl;
+import io.stele.transport.tls.Certificates;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * A TLS 1.3 connection to or from a join port. Each message is {@link Fields} of less than 64 KiB, after its length. A
+ * reply with the field {@code refused} ends the connection.
+ */
+final class JoinConnection implements Closeable {
+    static final int CONNECT_TIMEOUT_MS = 5_000;
+    static final int HANDSHAKE_TIMEOUT_MS = 20_000;
+    static final int REPLY_TIMEOUT_MS = 120_000;
+
+    private final SSLSocket socket;
+
+    JoinConnection(SSLSocket socket) {
+        this.socket = socket;
+        socket.setEnabledProtocols(new String[] {"TLSv1.3"});
+    }
+
+    /** Returns only once the other end has proved that it is a member of the pinned CA. */
+    static JoinConnection open(ListenUrl url, String pin) throws IOException {
+        PinnedMember trust = new PinnedMember(pin);
+        Socket plain = new Socket();
+        try {
+            plain.connect(url.address(), CONNECT_TIMEOUT_MS);
+            plain.setTcpNoDelay(true);
+            plain.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {trust}, null);
+            JoinConnection connection = new JoinConnection(
+                    (SSLSocket) context.getSocketFactory().createSocket(plain, url.host(), url.port(), true));
+            connection.socket.startHandshake();
+            plain.setSoTimeout(REPLY_TIMEOUT_MS);
+            return connection;
+        } catch (IOException | GeneralSecurityException e) {
+            plain.close();
+            if (e.getCause() instanceof CertificateException) {
+                throw new JoinRefusedException("the join token is for another cluster: the server at " + url
+                        + " is no member under the CA that the token pins; get a new token with 'stele token'"
+                        + " on a member");
+            }
+            throw new IOException(
+                    "cannot reach TCP port " + url.port() + " of " + url.host() + " (" + e.getMessage()
+                            + "); start that member, or allow the port in its firewall",
+                    e);
+        }
+    }
+
+    InetAddress localAddress() {
+        return socket.getLocalAddress();
+    }
+
+    Fields call(Fields request) throws IOException {
+        send(request);
+        Fields reply = receive();
+        if (reply == null) {
+            throw new IOException("the member closed the connection; read its log, and run the command again");
+        }
+        if (!reply.text("refused").isEmpty()) {
+            throw new JoinRefusedException(reply.text("refused"));
+        }
+        return reply;
+    }
+
+    void send(Fields message) throws IOException {
+        new DataOutputStream(socket.getOutputStream()).writeUTF(message.encode());
+    }
+
+    /** Null once the other end has closed the connection. */
+    Fields receive() throws IOException {
+        try {
+            return Fields.parse(new DataInputStream(socket.getInputStream()).readUTF());
+        } catch (EOFException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+
+    /** Ignores the dates, so that a wrong clock reaches the check that names it. Any member could sign new ones. */
+    record PinnedMember(String pin) implements X509TrustManager {
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            if (chain.length != 2
+                    || !ClusterCa.pin(chain[1]).equals(pin)
+                    || !ClusterCa.isSignedBy(chain[0], chain[1])
+                    || !ClusterCa.MEMBER_NAME.equals(Certificates.commonName(chain[0]))) {
+                throw new CertificateException("not a member under the pinned CA");
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            throw new CertificateException("a joining host serves no clients");
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.stele.server.host;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.config.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the requests of {@link JoinClient} and {@link Preflight}. Only {@code admit} changes anything.
+ *
+ * <pre>
+ *  plan    with a token:   the host's name, the members to check, and a ticket
+ *  clock   with a ticket:  this member's time
+ *  probe   with a ticket:  what this member sees of the host's peer port
+ *  admit   with a token:   adds the member, and returns the CA and the member list
+ * </pre>
+ *
+ * <p>Only its issuer knows a token. The ticket lets the other members check one peer URL for a short time.
+ */
+final class JoinRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinRequests.class);
+    private static final Duration TICKET_VALIDITY = Duration.ofMinutes(15);
+
+    private final Host host;
+    private final JoinAdmission admission;
+
+    JoinRequests(Host host) {
+        this.host = host;
+        admission = new JoinAdmission(new TokenStore(host.directory()), new LocalAdmin(host));
+    }
+
+    Fields answer(Fields request) throws IOException {
+        ListenUrl peerUrl = ListenUrl.parse("the peer URL", request.text("peer-url"));
+        return switch (request.text("request")) {
+            case "plan" -> plan(applicant(request, peerUrl));
+            case "admit" -> admit(applicant(request, peerUrl));
+            case "clock" -> {
+                checkTicket(request, peerUrl);
+                yield new Fields().with("time", System.currentTimeMillis());
+            }
+            case "probe" -> {
+                checkTicket(request, peerUrl);
+                yield PathCheck.of(peerUrl, host.config().cluster().peerMtu()).toFields();
+            }
+            default ->
+                throw new JoinRefusedException("this member, of release " + Version.NUMBER
+                        + ", does not know the request; install the same release on the new host");
+        };
+    }
+
+    private static JoinAdmission.Applicant applicant(Fields request, ListenUrl peerUrl) throws IOException {
+        if (!request.text("name").matches(Host.NAME_PATTERN) || !peerUrl.isTls()) {
+            throw new JoinRefusedException("a new member needs a valid name and an https:// peer URL");
+        }
+        return new JoinAdmission.Applicant(
+                request.text("secret"),
+                request.text("host-id"),
+                request.text("name"),
+                request.flag("name-is-fixed"),
+                peerUrl);
+    }
+
+    private Fields plan(JoinAdmission.Applicant applicant) throws IOException {
+        JoinAdmission.Plan plan = admission.plan(applicant, Instant.now());
+        List<MemberRecord> started = plan.others().stream()
+                .filter(member -> !member.name().isEmpty())
+                .toList();
+        Map<Boolean, List<InitialMember>> byAnswer = MemberLists.of(host.self(), started).stream()
+                .collect(Collectors.partitioningBy(member -> member.equals(host.self())
+                        || PathCheck.isOpen(member.peerUrls().get(0))));
+        long expiryMs = Instant.now().plus(TICKET_VALIDITY).toEpochMilli();
+        return new Fields()
+                .with("name", plan.name())
+                .with("running", MemberLists.format(byAnswer.get(true)))
+                .with("down", MemberLists.format(byAnswer.get(false)))
+                .with("certificate-seconds", host.certificateValidity().toSeconds())
+                .with("ticket-expiry", expiryMs)
+                .with("ticket", ticket(applicant.peerUrl(), expiryMs));
+    }
+
+    private Fields admit(JoinAdmission.Applicant applicant) throws IOException {
+        Fields reply = new Fields()
+                .with("ca", Files.readString(host.directory().caCertificate()))
+                .with("ca-key", Files.readString(host.directory().caKey()));
+        JoinAdmission.Plan plan = admission.admit(applicant, Instant.now());
+        LOG.info(
+                "admitted host {} at {} as member {}",
+                plan.name(),
+                applicant.peerUrl(),
+                Long.toHexString(plan.added().memberId()));
+        InitialMember added = new InitialMember(plan.name(), List.of(applicant.peerUrl()));
+        return reply.with("members", MemberLists.format(MemberLists.of(added, plan.others())));
+    }
+
+    private void checkTicket(Fields request, ListenUrl peerUrl) throws IOException {
+        long expiryMs = request.number("ticket-expiry");
+        if (!MessageDigest.isEqual(
+                ticket(peerUrl, expiryMs).getBytes(UTF_8),
+                request.text("ticket").getBytes(UTF_8))) {
+            throw new JoinRefusedException("the ticket for the checks is not from a member with the same CA key");
+        }
+        if (System.currentTimeMillis() > expiryMs) {
+            throw new JoinRefusedException("the ticket for the checks has expired; compare the members' clocks");
+        }
+    }
+
+    private String ticket(ListenUrl peerUrl, long expiryMs) {
+        return ClusterCa.load(host.directory()).authenticate("join ticket " + peerUrl + " " + expiryMs);
+    }
+}

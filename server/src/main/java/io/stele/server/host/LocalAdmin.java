@@ -1,0 +1,146 @@
+package io.stele.server.host;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.join.MemberConnection;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerDialer;
+import io.stele.transport.tls.CertificateFiles;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsSettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** Requests to this host's own member, as the user root. Those that fail for a passing reason are repeated. */
+public final class LocalAdmin implements JoinAdmission.Members {
+    private static final int TIMEOUT_MS = 10_000;
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private interface Call<T> {
+        T on(MemberConnection member) throws IOException;
+    }
+
+    private interface Change {
+        void on(MemberConnection member) throws IOException;
+    }
+
+    private final Host host;
+
+    public LocalAdmin(Host host) {
+        this.host = host;
+    }
+
+    @Override
+    public List<MemberRecord> list() throws IOException {
+        return call(member -> member.members(true).members());
+    }
+
+    @Override
+    public void add(ListenUrl peerUrl, long replacedId) throws IOException {
+        if (replacedId == 0) {
+            change(member -> member.add(peerUrl.toString()), ApiError.MEMBER_URL_EXISTS);
+        } else {
+            change(member -> member.replace(replacedId, peerUrl.toString()), ApiError.MEMBER_NOT_FOUND);
+        }
+    }
+
+    public void enableAuthentication() throws IOException {
+        change(member -> member.changeAuth(AuthChange.ROLE_ADD, ClusterCa.ROOT, ""), ApiError.ROLE_EXISTS);
+        addUser(ClusterCa.ROOT, List.of(ClusterCa.ROOT));
+        change(member -> member.changeAuth(AuthChange.ENABLE, "", ""), null);
+    }
+
+    public boolean isAuthenticationEnabled() throws IOException {
+        return call(MemberConnection::isAuthEnabled);
+    }
+
+    /** Creates the user, without a password, unless it exists. */
+    public void addUser(String user, List<String> roles) throws IOException {
+        change(member -> member.changeAuth(AuthChange.USER_ADD, user, ""), ApiError.USER_EXISTS);
+        for (String role : roles) {
+            change(member -> member.changeAuth(AuthChange.USER_GRANT, user, role), null);
+        }
+    }
+
+    /** Why the member does not serve as a voter; null if it does. */
+    String obstacle() {
+        try (MemberConnection member = open()) {
+            return member.members(true).voterIds().contains(member.memberId()) ? null : "it is still a learner";
+        } catch (IOException e) {
+            return MemberConnection.describe(e);
+        }
+    }
+
+    /** {@code done}: the error which shows that an earlier attempt has succeeded, or null. */
+    private void change(Change change, ApiError done) throws IOException {
+        call(member -> {
+            try {
+                change.on(member);
+            } catch (MemberConnection.RefusedException e) {
+                if (done == null || !is(e, done)) {
+                    throw e;
+                }
+            }
+            return null;
+        });
+    }
+
+    private <T> T call(Call<T> call) throws IOException {
+        long deadlineNs = System.nanoTime() + RETRY_NS;
+        while (true) {
+            try (MemberConnection member = open()) {
+                return call.on(member);
+            } catch (IOException e) {
+                if (!mayPass(e) || System.nanoTime() - deadlineNs > 0) {
+                    throw new IOException(
+                            "member " + host.config().name() + " at " + host.clientUrl() + ": "
+                                    + MemberConnection.describe(e) + remedy(e),
+                            e);
+                }
+            }
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+    }
+
+    private MemberConnection open() throws IOException {
+        CertificateFiles admin = host.directory().admin();
+        TlsSettings tls = TlsSettings.builder()
+                .certificate(admin.certFile(), admin.keyFile())
+                .trustedCaFile(host.config().clientTls().trustedCaFile())
+                .build();
+        ListenUrl url = host.clientUrl();
+        return MemberConnection.open(
+                new PeerDialer(TlsContext.forClient(tls)),
+                new PeerAddress(url.host(), url.port(), url.isTls()),
+                TIMEOUT_MS);
+    }
+
+    private static boolean mayPass(IOException failure) {
+        return !(failure instanceof MemberConnection.RefusedException refused)
+                || refused.code() == ErrorCode.UNAVAILABLE
+                || Stream.of(ApiError.FEATURE_LEVEL_TOO_LOW, ApiError.TOO_MANY_LEARNERS, ApiError.NOT_FOR_LEARNER)
+                        .anyMatch(error -> is(failure, error));
+    }
+
+    private static String remedy(IOException failure) {
+        if (is(failure, ApiError.UNHEALTHY)) {
+            return "; start the members that are down, or take the place of a lost one with a token"
+                    + " from 'stele replace NAME'";
+        }
+        if (is(failure, ApiError.TOO_MANY_LEARNERS)) {
+            return "; wait for the other joins, or remove the unstarted members that 'stelectl member list' shows";
+        }
+        return mayPass(failure) ? "; it must be running, with a quorum" : "";
+    }
+
+    private static boolean is(IOException failure, ApiError error) {
+        return String.valueOf(failure.getMessage()).startsWith(error.text());
+    }
+}

@@ -1,0 +1,207 @@
+package io.stele.server.host;
+
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** The checks before a host is set up. They change nothing, and each failure is printed with its remedy. */
+public final class Preflight {
+    private static final long CLOCK_OFFSET_MS_MAX = 1_000;
+    private static final int CLOCK_SAMPLES = 3;
+    private static final long SYNC_MS_WARNING = 10;
+    private static final long SYNC_MS_MAX = 100;
+    private static final int SYNC_SAMPLES = 11;
+    private static final int BLOCK_LENGTH = 4096;
+
+    /** The checks that an operator can overrule. */
+    public static final List<String> NAMES = List.of("tcp", "udp", "mtu", "address", "clock", "disk");
+
+    private final Host host;
+    private final List<String> ignored;
+    private final Consumer<String> out;
+    private final Set<String> failed = new TreeSet<>();
+
+    public Preflight(Host host, List<String> ignored, Consumer<String> out) {
+        this.host = host;
+        this.ignored = List.copyOf(ignored);
+        this.out = out;
+    }
+
+    /** Throws at once if the member could not listen. */
+    public void checkHost() throws IOException {
+        List<ListenUrl> urls = new ArrayList<>(host.config().listenClientUrls());
+        urls.addAll(host.config().frontEnds().listenMetricsUrls());
+        urls.addAll(List.of(host.listenPeerUrl(), Host.joinUrl(host.listenPeerUrl())));
+        urls.removeIf(ListenUrl::isUnix);
+        for (ListenUrl url : urls) {
+            try (ServerSocket socket = new ServerSocket()) {
+                socket.bind(url.address());
+                if (url.equals(host.listenPeerUrl())) {
+                    new DatagramSocket(url.address()).close();
+                }
+            } catch (IOException e) {
+                throw new IOException(
+                        "cannot listen on " + url + " (" + e.getMessage()
+                                + "); stop the program that has the port, such as etcd or stele, or choose another"
+                                + " --port or --address",
+                        e);
+            }
+        }
+        for (Path directory : host.dataDirectories()) {
+            judgeDisk(directory, medianSyncMs(directory));
+        }
+    }
+
+    /** Throws if a check has failed. */
+    public void conclude() throws IOException {
+        if (!failed.isEmpty()) {
+            throw new IOException("a check has failed, and nothing was set up; remove the cause and run the command"
+                    + " again, or overrule it with --ignore-checks " + String.join(",", failed));
+        }
+    }
+
+    void checkMember(InitialMember member, String pin, Fields ticket) {
+        ListenUrl url = member.peerUrls().get(0);
+        PathCheck outward = PathCheck.of(url, host.config().cluster().peerMtu());
+        judgePath("this host", member.name(), url, outward);
+        checkSource(member.name(), outward.source());
+        try (JoinConnection connection = JoinConnection.open(Host.joinUrl(url), pin)) {
+            long offsetMs = 0;
+            for (int i = 0; i < CLOCK_SAMPLES; i++) {
+                long beforeMs = System.currentTimeMillis();
+                long theirsMs = connection.call(ticket.with("request", "clock")).number("time");
+                offsetMs = Math.max(offsetMs, provenOffsetMs(beforeMs, theirsMs, System.currentTimeMillis()));
+            }
+            judgePath(
+                    member.name(),
+                    "this host",
+                    host.peerUrl(),
+                    PathCheck.from(connection.call(ticket.with("request", "probe"))));
+            judgeClock(member.name(), offsetMs);
+        } catch (IOException e) {
+            fail("tcp", "member " + member.name() + " cannot check this host: " + e.getMessage());
+        }
+    }
+
+    /** The part of the difference that no delay of the request or its reply explains. */
+    static long provenOffsetMs(long beforeMs, long theirsMs, long afterMs) {
+        return Math.max(0, Math.max(beforeMs - theirsMs, theirsMs - afterMs));
+    }
+
+    void judgeClock(String member, long offsetMs) {
+        if (offsetMs > CLOCK_OFFSET_MS_MAX) {
+            fail(
+                    "clock",
+                    "the clocks of this host and " + member + " differ by " + offsetMs
+                            + " ms; synchronize both, for example with 'timedatectl set-ntp true'");
+        } else {
+            out.accept("ok: the clock agrees with that of " + member);
+        }
+    }
+
+    void judgeDisk(Path directory, double syncMs) {
+        String finding = String.format(Locale.ROOT, "an fsync for %s takes %.1f ms", directory, syncMs);
+        String remedy = ", and writes wait for it; put --data-dir on a local SSD";
+        if (syncMs > SYNC_MS_MAX) {
+            fail("disk", finding + remedy);
+        } else if (syncMs > SYNC_MS_WARNING) {
+            warn(finding + remedy);
+        } else {
+            out.accept("ok: " + finding);
+        }
+    }
+
+    void warn(String finding) {
+        out.accept("warning: " + finding);
+    }
+
+    private void judgePath(String from, String to, ListenUrl url, PathCheck path) {
+        String direction = " from " + from + " to " + to;
+        String port = " port " + url.port() + " of " + url.host() + " in the firewalls between them";
+        if (!path.isTcpOpen()) {
+            fail("tcp", "no TCP connection" + direction + "; allow TCP" + port);
+        }
+        if (path.mtu() == 0) {
+            fail("udp", "no answer to UDP" + direction + "; allow UDP" + port + ", and its replies");
+        } else if (path.mtu() < path.wantedMtu()) {
+            fail(
+                    "mtu",
+                    "the path" + direction + " carries packets of " + path.mtu() + " bytes, but not of "
+                            + path.wantedMtu() + "; raise its MTU, or give " + from + " the setting peer-mtu="
+                            + path.mtu() + ", with --set or in stele.yaml");
+        } else if (path.isTcpOpen()) {
+            out.accept("ok: TCP, and UDP packets of " + path.mtu() + " bytes," + direction);
+        }
+    }
+
+    /** Members refuse a peer whose certificate does not cover the address that it connects from. */
+    private void checkSource(String member, String source) {
+        try {
+            if (!source.isEmpty()
+                    && !host.config().cluster().dialsFromAdvertised()
+                    && !List.of(InetAddress.getAllByName(host.peerUrl().host()))
+                            .contains(InetAddress.getByName(source))) {
+                fail(
+                        "address",
+                        "this host reaches " + member + " from " + source + ", not from "
+                                + host.peerUrl().host() + "; use --address " + source
+                                + ", or --set feature-gates=SetMemberLocalAddr=true");
+            }
+        } catch (UnknownHostException e) {
+            fail("address", host.peerUrl().host() + " does not resolve; add it to DNS, or use --address " + source);
+        }
+    }
+
+    private void fail(String check, String finding) {
+        if (ignored.contains(check)) {
+            warn(finding);
+        } else {
+            failed.add(check);
+            out.accept("FAILED: " + finding);
+        }
+    }
+
+    private static double medianSyncMs(Path directory) throws IOException {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.isDirectory(existing)) {
+            existing = existing.getParent();
+        }
+        long[] timesNs = new long[SYNC_SAMPLES];
+        try (FileChannel file = FileChannel.open(
+                existing.resolve(".stele-sync-" + UUID.randomUUID()),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
+            for (int i = 0; i < timesNs.length; i++) {
+                file.write(ByteBuffer.allocate(BLOCK_LENGTH), 0);
+                long startNs = System.nanoTime();
+                file.force(false);
+                timesNs[i] = System.nanoTime() - startNs;
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot write in " + existing + " (" + e
+                            + "); run the command as root, or choose another --data-dir",
+                    e);
+        }
+        Arrays.sort(timesNs);
+        return timesNs[timesNs.length / 2] / 1e6;
+    }
+}

@@ -1,0 +1,92 @@
+package io.stele.server.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.transport.tls.CertificateFiles;
+import io.stele.transport.tls.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.SplittableRandom;
+import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterCaTest {
+    private static final Duration VALIDITY = Duration.ofDays(365);
+    private static final List<String> NAMES = List.of("127.0.0.1", "::1", "Db.example");
+
+    @TempDir
+    Path path;
+
+    private final Instant now = Instant.now();
+
+    @Test
+    void shouldKeepKeysAndNamesAndHalfALifetimeWhereverTheClockJumps() throws IOException {
+        HostDirectory host = create("host");
+        String key = Files.readString(host.member().keyFile());
+        SplittableRandom random = new SplittableRandom(1);
+        Instant time = now;
+        for (int i = 0; i < 20; i++) {
+            time = time.plus(Duration.ofDays(random.nextInt(-200, 500)));
+            ClusterCa.load(host).renew(List.of(), time, VALIDITY);
+            for (CertificateFiles files : List.of(host.member(), host.admin())) {
+                assertFalse(first(files.certFile()).getNotBefore().toInstant().isAfter(time));
+                assertTrue(first(files.certFile()).getNotAfter().toInstant().isAfter(time.plus(Duration.ofDays(182))));
+            }
+            assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, time, VALIDITY));
+        }
+        assertEquals(key, Files.readString(host.member().keyFile()));
+    }
+
+    @Test
+    void shouldMoveToANewCaWhenItsKeyIsInstalled() throws IOException {
+        HostDirectory host = create("host");
+        HostDirectory next = create("next");
+        Files.writeString(host.caCertificate(), Files.readString(next.caCertificate()), StandardOpenOption.APPEND);
+        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, now, VALIDITY));
+        Files.copy(next.caKey(), host.caKey(), StandardCopyOption.REPLACE_EXISTING);
+        assertEquals(2, ClusterCa.load(host).renew(NAMES, now, VALIDITY).size());
+        assertTrue(ClusterCa.isSignedBy(first(host.member().certFile()), first(next.caCertificate())));
+    }
+
+    @Test
+    void shouldTrustOnlyAMemberOfThePinnedCa() throws IOException, CertificateException {
+        HostDirectory host = create("host");
+        HostDirectory foreign = create("foreign");
+        X509Certificate ca = first(host.caCertificate());
+        X509Certificate stranger = first(foreign.member().certFile());
+        X509TrustManager trust = new JoinConnection.PinnedMember(ClusterCa.pin(ca));
+        trust.checkServerTrusted(new X509Certificate[] {first(host.member().certFile()), ca}, "");
+        X509Certificate[][] chains = {
+            {stranger},
+            {stranger, ca},
+            {stranger, first(foreign.caCertificate())},
+            {first(host.admin().certFile()), ca}
+        };
+        for (X509Certificate[] chain : chains) {
+            assertThrows(CertificateException.class, () -> trust.checkServerTrusted(chain, ""));
+        }
+    }
+
+    private HostDirectory create(String name) throws IOException {
+        HostDirectory host = new HostDirectory(Files.createDirectory(path.resolve(name)));
+        ClusterCa.create(host, now);
+        ClusterCa.load(host).renew(NAMES, now, VALIDITY);
+        return host;
+    }
+
+    private static X509Certificate first(Path file) {
+        return Pem.certificates(file).get(0);
+    }
+}
