@@ -219,10 +219,10 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return true;
     }
 
-    /** Seconds that it has left, as etcd counts them. */
+    /** Whole seconds that it has left, as in etcd. The clock's current millisecond has begun, so it does not count. */
     public long secondsLeft(int slot) {
         return Math.max(
-                0, TimeUnit.MILLISECONDS.toSeconds(timers.deadlineMs(slot) - clock.nowMs(cycleTime.nanoTime())));
+                0, TimeUnit.MILLISECONDS.toSeconds(timers.deadlineMs(slot) - clock.nowMs(cycleTime.nanoTime()) - 1));
     }
 
     @Override
