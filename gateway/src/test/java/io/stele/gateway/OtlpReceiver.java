@@ -37,6 +37,7 @@ final class OtlpReceiver implements AutoCloseable {
     record Span(
             String trace,
             String id,
+            String state,
             String parent,
             String name,
             long startNs,
@@ -98,6 +99,7 @@ final class OtlpReceiver implements AutoCloseable {
             onSpan.accept(new Span(
                     hex(span, 1),
                     hex(span, 2),
+                    bytes(span, 3).toStringUtf8(),
                     hex(span, 4),
                     bytes(span, 5).toStringUtf8(),
                     span.getField(7).getFixed64List().get(0),

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real member exports to a receiver on loopback. */
 @Timeout(120)
@@ -131,6 +133,35 @@ final class TracingTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"http://127.0.0.1:%d", "passthrough:///127.0.0.1:%d", "dns:127.0.0.1:%d"})
+    void shouldExportTheTraceStateToEachFormOfAddress(String form) throws Exception {
+        try (OtlpReceiver receiver = new OtlpReceiver(0, received::add);
+                TestNode node = new TestNode(
+                        directory,
+                        "--enable-distributed-tracing",
+                        "--distributed-tracing-address=" + form.formatted(receiver.port()))) {
+            node.kv()
+                    .withInterceptors(
+                            Rpc.attach("traceparent", parent(1).toString()),
+                            Rpc.attach("tracestate", "a=1,b=2,c=" + "3".repeat(600)))
+                    .put(Rpc.put("key", ""));
+            assertEquals("a=1,b=2", nextRequest().state());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a b:1", "ftp://127.0.0.1:1", "127.0.0.1:70000"})
+    void shouldServeWithUnusableSettings(String address) {
+        try (TestNode node = new TestNode(
+                directory,
+                "--enable-distributed-tracing",
+                "--distributed-tracing-address=" + address,
+                "--distributed-tracing-sampling-rate=2000000")) {
+            node.assertServes();
+        }
+    }
+
     /** A member with these flags serves traced requests, in a JVM of its own. */
     static final class Program {
         private Program() {}
@@ -141,7 +172,8 @@ final class TracingTest {
                 put(node, parent(1).toString());
                 putJson(node, "traceparent", parent(2));
                 assertEquals(Status.OK, calls.call(nativePut(parent(3))));
-                assertEquals(0, metric(node, "dropped"));
+                boolean isTracing = flags.length > 1;
+                assertEquals(0, metric(node, isTracing ? "exported" : "dropped"));
             }
         }
     }
@@ -165,7 +197,7 @@ final class TracingTest {
                 .collect(Collectors.joining(File.pathSeparator));
 
         try (OtlpReceiver receiver = new OtlpReceiver(0, received::add)) {
-            String log = runProgram(1, path, flags(receiver.port(), 0));
+            String log = runProgram(0, path, flags(receiver.port(), 0));
             assertTrue(log.contains("--enable-distributed-tracing needs stele-gateway, opentelemetry-exporter-otlp"));
         }
     }

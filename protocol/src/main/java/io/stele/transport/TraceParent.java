@@ -1,13 +1,26 @@
 package io.stele.transport;
 
 import java.util.HexFormat;
+import java.util.List;
 
-/** A span that others continue: the content of the {@code traceparent} header of W3C Trace Context. */
-public record TraceParent(long traceIdHigh, long traceIdLow, long spanId, boolean isSampled) {
+/**
+ * A span that others continue: the content of the {@code traceparent} header of W3C Trace Context.
+ *
+ * @param state the unparsed {@code tracestate} header that came with it, or empty
+ */
+public record TraceParent(long traceIdHigh, long traceIdLow, long spanId, boolean isSampled, String state) {
     public static final String HEADER = "traceparent";
+    public static final String STATE_HEADER = "tracestate";
+
+    /** The length that the standard asks a receiver to pass on. */
+    private static final int STATE_LENGTH_MAX = 512;
 
     /** Version, trace ID, span ID and flags. */
     private static final String LAYOUT = "vv-hhhhhhhhhhhhhhhhllllllllllllllll-ssssssssssssssss-ff";
+
+    public TraceParent(long traceIdHigh, long traceIdLow, long spanId, boolean isSampled) {
+        this(traceIdHigh, traceIdLow, spanId, isSampled, "");
+    }
 
     /** Returns null if one of the two IDs is zero, which stands for no span. */
     public static TraceParent of(long traceIdHigh, long traceIdLow, long spanId, boolean isSampled) {
@@ -36,6 +49,19 @@ public record TraceParent(long traceIdHigh, long traceIdLow, long spanId, boolea
         return of(field(header, 'h'), field(header, 'l'), field(header, 's'), (field(header, 'f') & 1) != 0);
     }
 
+    /** Likewise with the values of the {@code tracestate} header. Its last entries are dropped if it is too long. */
+    public static TraceParent parse(CharSequence header, List<? extends CharSequence> states) {
+        TraceParent parent = parse(header);
+        if (parent == null || states.isEmpty()) {
+            return parent;
+        }
+        String state = String.join(",", states);
+        if (state.length() > STATE_LENGTH_MAX) {
+            state = state.substring(0, Math.max(0, state.lastIndexOf(',', STATE_LENGTH_MAX)));
+        }
+        return new TraceParent(parent.traceIdHigh, parent.traceIdLow, parent.spanId, parent.isSampled, state);
+    }
+
     public String traceIdHex() {
         return HexFormat.of().toHexDigits(traceIdHigh) + HexFormat.of().toHexDigits(traceIdLow);
     }
@@ -57,7 +83,8 @@ public record TraceParent(long traceIdHigh, long traceIdLow, long spanId, boolea
                 && spanId == that.spanId
                 && traceIdLow == that.traceIdLow
                 && traceIdHigh == that.traceIdHigh
-                && isSampled == that.isSampled;
+                && isSampled == that.isSampled
+                && state.equals(that.state);
     }
 
     @Override

@@ -94,7 +94,10 @@ final class GrpcHeaders {
         String token = header == null ? null : header.toString();
         Caller caller =
                 headers.contains(PROXIED) ? Callers.withoutCertificate(channel, token) : Callers.of(channel, token);
-        return isTracing ? caller.withTrace(TraceParent.parse(headers.get(TraceParent.HEADER))) : caller;
+        return isTracing
+                ? caller.withTrace(
+                        TraceParent.parse(headers.get(TraceParent.HEADER), headers.getAll(TraceParent.STATE_HEADER)))
+                : caller;
     }
 
     /** The end of a call that has sent its response headers. */

@@ -10,6 +10,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.TraceParent;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ChannelCaller;
+import java.util.List;
 
 /**
  * The identity, metadata and counters of one v3 call over JSON or WebSocket.
@@ -31,8 +32,9 @@ final class JsonCall {
         this.channel = channel;
         this.headers = headers;
         this.counts = counts;
-        TraceParent trace =
-                isTracing ? TraceParent.parse(headers.get(TraceParent.HEADER, metadata(TraceParent.HEADER))) : null;
+        TraceParent trace = isTracing
+                ? TraceParent.parse(headers.get(TraceParent.HEADER, metadata(TraceParent.HEADER)), traceStates())
+                : null;
         caller = Callers.withoutCertificate(channel, credentials(headers)).withTrace(trace);
         startedNs = counts.onStarted(metadata("client-api-version"));
     }
@@ -61,5 +63,10 @@ final class JsonCall {
                 && caller.token().isEmpty()
                 && !ChannelCaller.of(channel).certificateName().isEmpty();
         return Json.failure(reliedOnCertificate ? COMMON_NAME_IGNORED : status);
+    }
+
+    private List<String> traceStates() {
+        String prefixed = metadata(TraceParent.STATE_HEADER);
+        return prefixed == null ? headers.getAll(TraceParent.STATE_HEADER) : List.of(prefixed);
     }
 }

@@ -9,6 +9,6 @@ import java.util.Map;
 public final class OtlpExporterProvider implements TraceExporterProvider {
     @Override
     public TraceExporter open(HostAndPort collector, Map<String, String> resource) {
-        return new OtlpExporter(collector, resource);
+        return new OtlpExporter(collector, resource, System.getenv());
     }
 }

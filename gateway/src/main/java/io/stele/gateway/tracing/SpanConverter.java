@@ -1,13 +1,12 @@
 package io.stele.gateway.tracing;
 
 import io.opentelemetry.api.trace.Span;
-import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
-import io.opentelemetry.api.trace.TraceFlags;
-import io.opentelemetry.api.trace.TraceState;
 import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
+import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.resources.ResourceBuilder;
 import io.opentelemetry.sdk.trace.IdGenerator;
@@ -80,6 +79,19 @@ final class SpanConverter {
         }
     }
 
+    private static final class Headers implements TextMapGetter<Map<String, String>> {
+        @Override
+        @SuppressWarnings("deprecation") // the interface still requires it
+        public Iterable<String> keys(Map<String, String> headers) {
+            return headers.keySet();
+        }
+
+        @Override
+        public String get(Map<String, String> headers, String key) {
+            return headers.get(key);
+        }
+    }
+
     SpanConverter(Map<String, String> attributes) {
         ResourceBuilder resource = Resource.getDefault().toBuilder();
         attributes.forEach(resource::put);
@@ -130,6 +142,7 @@ final class SpanConverter {
         ids.chosen = null;
 
         int slash = request.method().indexOf('/');
+        span.setAttribute("rpc.system", "grpc");
         span.setAttribute("rpc.service", request.method().substring(0, slash));
         span.setAttribute("rpc.method", request.method().substring(slash + 1));
         span.setAttribute("rpc.grpc.status_code", request.outcome().value());
@@ -150,8 +163,8 @@ final class SpanConverter {
         if (parent == null) {
             return Context.root();
         }
-        SpanContext remote = SpanContext.createFromRemoteParent(
-                parent.traceIdHex(), parent.spanIdHex(), TraceFlags.getSampled(), TraceState.getDefault());
-        return Context.root().with(Span.wrap(remote));
+        Map<String, String> headers =
+                Map.of(TraceParent.HEADER, parent.toString(), TraceParent.STATE_HEADER, parent.state());
+        return W3CTraceContextPropagator.getInstance().extract(Context.root(), headers, new Headers());
     }
 }

@@ -1,7 +1,6 @@
 package io.stele.server.config;
 
 import io.stele.transport.HostAndPort;
-import io.stele.transport.Secrets;
 import java.net.URI;
 import java.net.URISyntaxException;
 import picocli.CommandLine.Option;
@@ -51,7 +50,7 @@ final class TracingOptions {
         return isEnabled ? new TracingConfig(collector(), serviceName, instanceId, samplingRate) : null;
     }
 
-    /** Go's gRPC also takes its default scheme, and no host for this machine. */
+    /** Go's gRPC also takes its default scheme, and no host for this machine. The exporter reads other forms. */
     private HostAndPort collector() {
         String authority = address.replaceFirst("^dns:///", "").replaceFirst("^:", "localhost:");
         HostAndPort named;
@@ -60,14 +59,6 @@ final class TracingOptions {
         } catch (URISyntaxException e) {
             named = null;
         }
-        if (named == null || named.port() <= 0) {
-            throw new ConfigException("--distributed-tracing-address must be host:port, such as localhost:4317, got '"
-                    + Secrets.ofProcess().redact(address) + "'");
-        }
-        if (named.host().contains("_")) {
-            throw new ConfigException("--distributed-tracing-address: the exporter cannot use a host name with an"
-                    + " underscore; give '" + named.host() + "' another name, or use its IP address");
-        }
-        return named;
+        return named == null || named.port() <= 0 ? new HostAndPort(address, -1) : named;
     }
 }

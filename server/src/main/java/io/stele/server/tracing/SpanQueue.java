@@ -4,6 +4,8 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.config.TracingConfig;
 import io.stele.server.config.Version;
 import io.stele.server.node.diagnostics.SpanSink;
+import io.stele.transport.HostAndPort;
+import io.stele.transport.Secrets;
 import io.stele.transport.tracing.RequestSpan;
 import io.stele.transport.tracing.TraceExporter;
 import io.stele.transport.tracing.TraceExporterProvider;
@@ -42,13 +44,23 @@ public final class SpanQueue implements SpanSink, AutoCloseable {
     private final Thread thread = new Thread(this::run, "stele-tracing");
     private volatile boolean isClosing;
 
+    private static final class NoExporter implements TraceExporter {
+        @Override
+        public boolean export(List<RequestSpan> requests) {
+            return false;
+        }
+
+        @Override
+        public void close() {}
+    }
+
     SpanQueue(TraceExporter exporter) {
         this.exporter = exporter;
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** Does not wait for the collector. Throws {@link ConfigException} if an embedded server lacks the libraries. */
+    /** Does not wait for the collector. If spans cannot be exported, it logs why, and they count as dropped. */
     public static SpanQueue start(TracingConfig config, String memberName) {
         Map<String, String> resource = new HashMap<>();
         resource.put("service.name", config.serviceName());
@@ -57,21 +69,28 @@ public final class SpanQueue implements SpanSink, AutoCloseable {
         if (!config.instanceId().isEmpty()) {
             resource.put("service.instance.id", config.instanceId());
         }
-        TraceExporter exporter;
+        int rate = Math.max(0, Math.min(config.samplingRate(), TracingConfig.SAMPLING_RATE_MAX));
+        if (rate != config.samplingRate()) {
+            LOG.warn("--distributed-tracing-sampling-rate {} is out of range; using {}", config.samplingRate(), rate);
+        }
+        HostAndPort collector = config.collector();
+        String address = Secrets.ofProcess().redact(collector.host())
+                + (collector.port() < 0 ? "" : " port " + collector.port());
+        String cause;
         try {
-            exporter = ServiceLoader.load(TraceExporterProvider.class)
+            TraceExporter exporter = ServiceLoader.load(TraceExporterProvider.class)
                     .findFirst()
                     .orElseThrow(() -> new ConfigException(NO_EXPORTER))
-                    .open(config.collector(), resource);
+                    .open(collector, resource);
+            LOG.info("distributed tracing is on: exporting to {}, sampling rate {} per million", address, rate);
+            return new SpanQueue(exporter);
         } catch (NoClassDefFoundError e) {
-            throw new ConfigException(NO_EXPORTER + ": " + e.getMessage() + " is missing");
+            cause = NO_EXPORTER + ": " + e.getMessage() + " is missing";
+        } catch (RuntimeException e) {
+            cause = e.getMessage();
         }
-        LOG.info(
-                "distributed tracing is on: exporting to {} port {}, sampling rate {} per million",
-                config.collector().host(),
-                config.collector().port(),
-                config.samplingRate());
-        return new SpanQueue(exporter);
+        LOG.error("cannot export spans to '{}': {}; the member serves without tracing", address, cause);
+        return new SpanQueue(new NoExporter());
     }
 
     /** Exports what is queued, if the collector takes it within a second. */

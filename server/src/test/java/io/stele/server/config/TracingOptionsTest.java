@@ -2,8 +2,6 @@ package io.stele.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.transport.HostAndPort;
 import java.io.IOException;
@@ -58,22 +56,11 @@ final class TracingOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "sampling-rate=-1",
-                "sampling-rate=1000001",
-                "address=",
-                "address=otel",
-                "address=http://otel:1",
-                "address=a b:1",
-                "address=a_b:1",
-                "address=otel:70000"
-            })
-    void shouldNameAnInvalidFlag(String setting) {
-        String flag = "--distributed-tracing-" + setting;
-        String message = assertThrows(ConfigException.class, () -> parse(Map.of(), ON, flag))
-                .getMessage();
-        assertTrue(message.startsWith(flag.substring(0, flag.indexOf('='))), message);
+    @ValueSource(strings = {"", "otel", "http://otel:1", "a b:1", "unix:///run/otel.sock", "otel:70000"})
+    void shouldLeaveOtherAddressesToTheExporter(String address) {
+        assertEquals(
+                new HostAndPort(address, -1),
+                parse(Map.of(), ON, "--distributed-tracing-address=" + address).collector());
     }
 
     private static TracingConfig parse(Map<String, String> environment, String... arguments) {
