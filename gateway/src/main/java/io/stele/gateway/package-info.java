@@ -16,27 +16,26 @@
  *
  * <h2>Memory budgets, and what happens beyond them</h2>
  *
- * <p>A share is that of the member's {@code MemoryBudget}, and all threads have it in common.
+ * <p>A share is that of the member's {@code MemoryBudget}, and all threads have it in common. The timeouts for
+ * readers are those of {@code ReaderTimeouts}.
  *
  * <ul>
- *   <li>Unread responses ({@code UnreadBudget}): One share, an eighth per connection. A long response waits for its
- *       next window ({@code PacedReply}). Short reads are dropped and requested again later, unless the client is seen
- *       reading. A connection that reads nothing for 10 s while others wait is closed. At three shares the largest
- *       holder is closed.
+ *   <li>Unread responses ({@code UnreadBudget}): One share for read-ahead, an eighth per connection. Beyond it each
+ *       response gets what its client has credit for ({@code PacedReply}), from half of the reserve, and then waits. A
+ *       connection that reads nothing while others wait is closed. Two shares further, the largest holder is closed.
  *   <li>Watch revisions being assembled ({@code RevisionBudget}, {@code WatchFlow}): Two thirds of a share; events that
- *       several streams hold count once. Only the oldest continues. Any may start. After 20 s the others stop waiting
- *       for a slow reader, and one that reads nothing for 15 s is disconnected. At three times the budget all slow
- *       readers but the oldest are disconnected, so that one finishes.
+ *       several streams hold count once. Only the oldest continues. Any may start. The others soon stop waiting for a
+ *       slow reader. With a full account, slow readers other than the oldest are disconnected, so that one finishes.
  *   <li>Shared watch events and their encodings ({@code SharedPool}): One share. Long events wait. A stream that holds
- *       some and takes no response for 5 s is disconnected.
+ *       some and takes no response meanwhile is disconnected.
  *   <li>Partly received requests ({@code PartialBudget}): One share. Over HTTP/1.1 only the oldest few are read;
  *       requests that arrive whole are not delayed. A connection that sends under 16 KB in 30 s is closed, as is one
  *       that grows past two shares. Unauthenticated connections may hold half a share; then the oldest is closed.
  *   <li>Open gRPC calls, the requests of paused streams, the decoded size of requests that a call keeps, and gRPC and
  *       HTTP headers with their tokens ({@code HeaderBudget}): A quarter of the heap: about 25,000 calls by default.
  *       The connection that holds the most is closed, unauthenticated ones first.
- *   <li>Requests waiting for the node, with their tokens: Two shares. Refused. The node stops admitting at 64 MB of
- *       uncommitted proposals.
+ *   <li>Requests waiting for the node, with their tokens: One share and half of the reserve. Refused. The node stops
+ *       admitting at 64 MB of uncommitted proposals.
  *   <li>Unanswered requests on a stream: 1,000. The stream is not read.
  * </ul>
  *

@@ -46,6 +46,9 @@ public interface MachineView {
     /** Whether a physical compaction at this revision has finished removing its versions. */
     boolean isPhysicallyCompacted(long revision);
 
+    /** Whether the versions that a compaction at this revision has discarded no longer count as data. */
+    boolean hasSwept(long revision);
+
     RecentCompactions recentCompactions();
 
     long keyCount();

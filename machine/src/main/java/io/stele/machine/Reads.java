@@ -6,6 +6,7 @@ import io.stele.machine.auth.AuthTable;
 import io.stele.machine.auth.Authorizer;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.index.Indexes;
+import io.stele.machine.kv.CutValues;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.KeySpace;
@@ -175,6 +176,16 @@ public final class Reads {
         return hold(space.compactRevision());
     }
 
+    /** Keeps the history of the read that has just been answered whole, until the result is closed. */
+    public SlicedRead holdFinished() {
+        return new FinishedRead(holdHistory());
+    }
+
+    /** See {@link CutValues}. */
+    public CutValues cutValues(ReplyEncoder reply, int frameLength) {
+        return new CutValues(space, reply, frameLength);
+    }
+
     private HistoryHold hold(long revision) {
         if (holds.isEmpty() || holds.get(holds.size() - 1).revision != revision) {
             holds.removeIf(unused -> unused.holderCount == 0);
@@ -264,7 +275,7 @@ public final class Reads {
     }
 
     private void release(RangeScan scan) {
-        openScans.remove(scan);
+        openScans.remove(openScans.lastIndexOf(scan)); // most scans end before the next begins
         if (spareScans.size() < SPARE_SCANS_MAX) {
             spareScans.add(scan);
         }

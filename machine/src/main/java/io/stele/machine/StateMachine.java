@@ -145,6 +145,11 @@ public final class StateMachine implements MachineView {
     }
 
     @Override
+    public boolean hasSwept(long revision) {
+        return state.compactor.isBeyond(revision);
+    }
+
+    @Override
     public RecentCompactions recentCompactions() {
         return state.compactor.recent();
     }

@@ -52,6 +52,6 @@ public final class Sweep {
 
     /** Whether compacted versions are waiting for removal and may be removed now. */
     public boolean isCompacting() {
-        return compactor.hasWork(reads.oldestScanRevision());
+        return compactor.hasWork(Long.MAX_VALUE) && compactor.hasWork(reads.oldestScanRevision());
     }
 }

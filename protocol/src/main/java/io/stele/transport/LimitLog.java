@@ -23,7 +23,12 @@ public final class LimitLog {
         this.clock = clock;
     }
 
-    public synchronized void onReached(Limit limit) {
+    public void onReached(Limit limit) {
+        onReached(limit, "");
+    }
+
+    /** {@code detail} names the client and the cause. It may contain a client's text. */
+    public synchronized void onReached(Limit limit, String detail) {
         long nowNs = clock.nanoTime();
         Tally tally = tallies.get(limit);
         if (tally == null) {
@@ -36,6 +41,7 @@ public final class LimitLog {
         String earlier = tally.unloggedCount == 0 ? "" : " (" + tally.unloggedCount + " more since the last report)";
         tally.loggedNs = nowNs;
         tally.unloggedCount = 0;
-        log.accept("refused or ended a request at the limit " + limit.label() + ": " + limit.description() + earlier);
+        String suffix = (detail.isEmpty() ? "" : "; " + PrintableText.of(detail)) + earlier;
+        log.accept("refused or ended a request at the limit " + limit.label() + ": " + limit.description() + suffix);
     }
 }

@@ -15,18 +15,23 @@ public interface ResponseSink<R> {
     void send(R message);
 
     /**
-     * Begins the only message of a unary call, whose bytes follow in {@link #sendPart}. Returns false, and sends
-     * nothing, if the protocol has no message of this length.
+     * Begins a message whose bytes follow in {@link #sendPart}. A JSON stream has no such messages. Returns false, and
+     * sends nothing, if the protocol has no message of this length.
      */
     boolean begin(long length);
 
-    /** Takes ownership of the next bytes of that message. They end between two fields, at any depth. */
+    /** Takes ownership of the next bytes of that message. They end between two fields or 3n bytes into a value. */
     void sendPart(WireMessage part);
 
     void end();
 
     /** Within a message, a protocol that cannot send an error there closes its connection or resets its stream. */
     void fail(Status status);
+
+    /** Likewise for a call that has had no effect, so that its client may repeat it by itself. */
+    default void failRepeatable(Status status) {
+        fail(status);
+    }
 
     /** Fails the call from outside its handler. The handler sees a cancellation and stops its work. */
     void abort(Status status);
@@ -36,6 +41,14 @@ public interface ResponseSink<R> {
 
     /** Whether the client accepts more messages now. If not, {@link #onReady} reports when it does. */
     boolean isReady();
+
+    /**
+     * How many bytes the client's flow control lets through now, and at least 1. It is 0 while earlier bytes wait, and
+     * {@link #onReady} then reports when they have left.
+     */
+    default int credit() {
+        return isReady() ? Integer.MAX_VALUE : 0;
+    }
 
     void onReady(Runnable task);
 

@@ -54,6 +54,11 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private long requestCharge;
 
     private long unsentBytes;
+
+    /** What is missing of the message that is being sent in parts. */
+    private long missingLength;
+
+    private boolean awaitsCredit;
     private boolean hasSentHeaders;
     private boolean isOver;
     private Runnable onReady;
@@ -265,6 +270,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         }
         if (!isOver) {
             beginMessage((int) length);
+            missingLength = length;
             ByteBuf prefix = connection.channel().alloc().directBuffer(MessageDecoder.PREFIX_LENGTH);
             write(prefix.writeByte(0).writeInt((int) length));
         }
@@ -273,6 +279,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public void sendPart(WireMessage part) {
+        missingLength -= part.length();
         part.takePieces(this::write);
     }
 
@@ -294,7 +301,8 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         connection.writeData(stream, bytes, false).addListener(written -> {
             boolean wasReady = isReady();
             unsentBytes -= length;
-            if (written.isSuccess() && !wasReady && isReady()) {
+            if (written.isSuccess() && isReady() && (!wasReady || (awaitsCredit && unsentBytes == 0))) {
+                awaitsCredit = false;
                 becameReady();
             }
         });
@@ -349,6 +357,25 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                 connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));
             }
         }
+    }
+
+    /**
+     * gRPC's clients discard a status that follows half a message, and report an internal error. They take a refused
+     * stream for UNAVAILABLE, or repeat the call at once.
+     */
+    @Override
+    public void failRepeatable(Status status) {
+        if (missingLength == 0) {
+            fail(status);
+        } else if (finish(status.getCode())) {
+            connection.reset(stream, Http2Error.REFUSED_STREAM);
+        }
+    }
+
+    @Override
+    public int credit() {
+        awaitsCredit = unsentBytes > 0;
+        return isOver || awaitsCredit ? 0 : Math.max(1, connection.window(stream));
     }
 
     @Override

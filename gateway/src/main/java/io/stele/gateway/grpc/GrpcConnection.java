@@ -15,6 +15,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.stele.gateway.call.Traffic;
@@ -154,6 +155,14 @@ final class GrpcConnection extends Http2ConnectionHandler {
             encoder().writeRstStream(context, stream.id(), error.code(), context.newPromise());
             flushLater();
         }
+    }
+
+    /** The bytes that flow control and the socket would take of this stream now. */
+    int window(Http2Stream stream) {
+        Http2RemoteFlowController flow = encoder().flowController();
+        return channel().isWritable()
+                ? Math.min(flow.windowSize(stream), flow.windowSize(connection().connectionStream()))
+                : 0;
     }
 
     boolean canBatch(Http2Stream stream, int messageLength) {

@@ -1,12 +1,16 @@
 package io.stele.gateway.node;
 
 import io.grpc.Status;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.UnreadResponses;
+import io.stele.transport.CutFrameDescriptor;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplyLengths;
+import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ReplyPace;
-import java.util.function.BooleanSupplier;
+import io.stele.transport.codec.SnapshotReplyDecoder;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -14,6 +18,9 @@ import java.util.function.Supplier;
  *
  * <p>The node may send one window of the reply at a time. The next is allowed when the client has taken the last, and
  * its memory has been reserved in the budget for unread responses. So a reply of any length holds about one window.
+ *
+ * <p>While memory is plentiful, a window is read ahead of the client. Otherwise it is a single frame, no longer than
+ * the client's flow-control credit, and long values come in pieces. A client that does not read then holds a few KiB.
  */
 public final class PacedReply implements ReplyHandler {
     /** The node exceeds a window by less than one frame. */
@@ -21,10 +28,20 @@ public final class PacedReply implements ReplyHandler {
 
     private static final int FRAME_BYTES_ESTIMATE = 128 * 1024;
 
+    /** A client without credit gets this much, whose departure shows that it has credit again. */
+    private static final int FRAME_LENGTH_MIN = 4 * 1024;
+
+    /** A shorter response is never dropped. */
+    private static final int SHORT_LENGTH_MAX = 16 * 1024;
+
+    /** The text that an HTTP connection buffers before it stops being ready. */
+    private static final int JSON_BUFFER_BYTES = 64 * 1024;
+
     private final NodeConnection connection;
     private final Caller caller;
     private final UnreadResponses.Reservation reservation;
-    private final BooleanSupplier isClientReady;
+    private final IntSupplier credit;
+    private final int bufferBytes;
     private final ReplyHandler handler;
 
     private Kind kind;
@@ -53,31 +70,46 @@ public final class PacedReply implements ReplyHandler {
         STREAM
     }
 
-    /** The owner calls {@link #resume} whenever {@code isClientReady} may have become true. */
+    /** The owner calls {@link #resume} whenever the sink becomes ready. */
+    public PacedReply(NodeCalls node, ResponseSink<?> sink, ReplyHandler handler) {
+        this(node, sink.caller(), sink.reservation(), sink::credit, sink.isJson(), handler);
+    }
+
+    /** {@code credit}: see {@link ResponseSink#credit}. */
     public PacedReply(
             NodeCalls node,
             Caller caller,
             UnreadResponses.Reservation reservation,
-            BooleanSupplier isClientReady,
+            IntSupplier credit,
+            boolean isJson,
             ReplyHandler handler) {
         connection = node.connection();
         this.caller = caller;
         this.reservation = reservation;
-        this.isClientReady = isClientReady;
+        this.credit = credit;
+        bufferBytes = isJson ? JSON_BUFFER_BYTES : 0;
         this.handler = handler;
     }
 
     /** Sends a request that must not be repeated. */
     public void send(Kind replyKind, RequestWriter request) {
         kind = replyKind;
-        pace = kind == Kind.SHORT ? null : new ReplyPace(kind == Kind.MEASURED);
+        pace = kind == Kind.SHORT ? null : newPace();
         correlationId = connection.call(caller, request, this);
     }
 
-    /** Sends a read. If there is no memory for its first frame, that is dropped, and the read is repeated later. */
+    /** Sends a read. If there is no memory for its first frame, that is dropped, and the read is repeated. */
     public void read(Kind replyKind, Supplier<RequestWriter> request) {
         read = request;
         send(replyKind, request.get());
+    }
+
+    private ReplyPace newPace() {
+        return new ReplyPace(kind != Kind.STREAM, handler.takesCutFrames());
+    }
+
+    public boolean isRepeatable() {
+        return read != null;
     }
 
     /** Null unless the node has announced a long reply. */
@@ -87,21 +119,42 @@ public final class PacedReply implements ReplyHandler {
 
     /** Allows the next window, if the client has taken the last. */
     public void resume() {
-        if (isOver || !hasBegun || allowedBytes > 0 || awaitsMemory || !isClientReady.getAsBoolean()) {
+        if (isOver || !hasBegun || allowedBytes > 0 || awaitsMemory || credit.getAsInt() == 0) {
             return;
         }
         awaitsMemory = true;
         reservation.end();
-        if (reservation.reserve(WINDOW_BYTES + frameBytes, this::allowWindow)) {
-            allowWindow();
+        if (reservation.tryReadAhead(WINDOW_BYTES + frameBytes)) {
+            pace.frameLength(ReplyPace.ANY_LENGTH);
+            allow(WINDOW_BYTES);
+        } else {
+            reserveFrame(() -> allow(1));
         }
     }
 
-    private void allowWindow() {
+    /** Reserves one frame that the client can take now. */
+    private void reserveFrame(Runnable then) {
+        int length = creditedLength();
+        pace.frameLength(length);
+        int excess = pace.takesCutFrames() ? CutFrameDescriptor.WHOLE_VALUE_LENGTH_MAX : frameBytes;
+        if (reservation.reserve(length + excess + bufferBytes, then)) {
+            then.run();
+        }
+    }
+
+    private int creditedLength() {
+        return Math.max(FRAME_LENGTH_MIN, Math.min(credit.getAsInt(), reservation.fairLength()));
+    }
+
+    private boolean isByCredit() {
+        return pace != null && pace.frameLength() != ReplyPace.ANY_LENGTH;
+    }
+
+    private void allow(int windowBytes) {
         awaitsMemory = false;
         if (!isOver) {
-            connection.allow(pace, WINDOW_BYTES - allowedBytes);
-            allowedBytes = WINDOW_BYTES;
+            connection.allow(pace, windowBytes - allowedBytes);
+            allowedBytes = windowBytes;
         }
     }
 
@@ -119,7 +172,7 @@ public final class PacedReply implements ReplyHandler {
     @Override
     public void onPart(MessageSequence part) {
         if (admits(part)) {
-            handler.onPart(part);
+            deliver(part);
             resume();
         }
     }
@@ -128,7 +181,25 @@ public final class PacedReply implements ReplyHandler {
     public void onReply(MessageSequence reply) {
         if (admits(reply)) {
             isOver = true;
-            handler.onReply(reply);
+            deliver(reply);
+        }
+    }
+
+    private void deliver(MessageSequence frame) {
+        if (frame.templateId() == SnapshotReplyDecoder.TEMPLATE_ID && handler.takesCutFrames()) {
+            SnapshotReplyDecoder part = new SnapshotReplyDecoder();
+            frame.decode(part);
+            int offset = part.limit() + SnapshotReplyDecoder.dataHeaderLength();
+            if (handler.awaitsValues()) {
+                handler.onValuePiece(frame.buffer(), offset, part.dataLength());
+                return;
+            }
+            frame.wrap(frame.buffer(), offset, part.dataLength()).next();
+        }
+        if (ReplySplitter.isPartial(frame.buffer(), frame.messageOffset()) && !isOver) {
+            handler.onPart(frame);
+        } else {
+            handler.onReply(frame);
         }
     }
 
@@ -137,23 +208,29 @@ public final class PacedReply implements ReplyHandler {
         int length = frame.limit() - frame.messageOffset();
         ReplyLengths lengths = lengths();
         frameBytes = Math.max(length, FRAME_BYTES_ESTIMATE + (lengths == null ? 0 : lengths.longestItem()));
-        if (hasBegun) {
-            allowedBytes -= length;
+        allowedBytes -= hasBegun ? length : 0;
+        if (isByCredit()) {
+            reservation.resize(length + bufferBytes);
+        } else if (hasBegun) {
             reservation.resize(WINDOW_BYTES + (allowedBytes > 0 ? frameBytes : (int) -allowedBytes));
-            return true;
-        }
-        if (read != null && !reservation.suffices(length, this::repeat)) {
+        } else if (read == null
+                || length <= SHORT_LENGTH_MAX
+                || length <= creditedLength()
+                || reservation.tryReadAhead(length)) {
+            reservation.resize(length);
+        } else {
             connection.forget(correlationId, false);
+            pace = newPace();
+            reserveFrame(this::repeat);
             return false;
         }
         hasBegun = true;
-        reservation.hold(length);
         return true;
     }
 
     private void repeat() {
         if (!isOver) {
-            send(kind, read.get());
+            correlationId = connection.call(caller, read.get(), this);
         }
     }
 

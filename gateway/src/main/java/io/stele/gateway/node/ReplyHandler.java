@@ -3,6 +3,7 @@ package io.stele.gateway.node;
 import io.grpc.Status;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.ReplyPace;
+import org.agrona.DirectBuffer;
 
 /** Receives the result of one request to the node: a reply or a failure, once, on the requesting thread. */
 public interface ReplyHandler {
@@ -22,6 +23,21 @@ public interface ReplyHandler {
      */
     default void onPart(MessageSequence part) {
         throw new IllegalStateException("no long reply was asked for");
+    }
+
+    /** Whether it can handle the frames that {@link io.stele.transport.CutFrameDescriptor} describes. */
+    default boolean takesCutFrames() {
+        return false;
+    }
+
+    /** The next bytes of the values that were cut from the last frame, even if that went to {@link #onReply}. */
+    default void onValuePiece(DirectBuffer buffer, int offset, int length) {
+        throw new IllegalStateException("no cut frame was asked for");
+    }
+
+    /** Whether pieces of the last frame's values are still to come. */
+    default boolean awaitsValues() {
+        return false;
     }
 
     /** The flow control for the reply to the request that is being sent; null if the reply is known to be short. */

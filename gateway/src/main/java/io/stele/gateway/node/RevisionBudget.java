@@ -18,15 +18,15 @@ import java.util.Map;
  * clients. An assembly that holds nothing may still start, since most end with their first frame, unless too many first
  * frames are held already.
  *
- * <p>A very slow client must not block the others forever: see {@link Share#stall}. A client that reads nothing is
- * disconnected before that.
+ * <p>A very slow client must not block the others forever: see {@link Share#stall}. Its response keeps its memory
+ * while the account has some.
  *
  * <p>Bytes that several responses hold count once: for the first of them, and after its end for the next.
  */
 public final class RevisionBudget {
     /** Limits the total, in budgets, while responses are being sent. The oldest alone may exceed it. */
     static final int SENDING_FACTOR = 2;
-    /** Stalled responses keep their memory until the total exceeds this many budgets. */
+    /** Stalled responses keep their memory until the total exceeds this many budgets, and the account is full. */
     static final int STALLED_FACTOR = 3;
 
     private final MemoryAccount account;
@@ -216,7 +216,7 @@ public final class RevisionBudget {
     }
 
     private void updateAccount() {
-        account.add(bytes + stalledBytes - account.bytes());
+        account.bytes(bytes + stalledBytes);
     }
 
     /** Call it on {@code thread}. */
@@ -245,7 +245,7 @@ public final class RevisionBudget {
      */
     private void reclaim() {
         updateAccount();
-        while ((stalled.size() > 1 && bytes + stalledBytes > STALLED_FACTOR * bytesMax)
+        while ((stalled.size() > 1 && bytes + stalledBytes > STALLED_FACTOR * bytesMax && account.isFull())
                 || (!stalled.isEmpty() && account.isOverdrawn())) {
             Share last = stalled.removeLast();
             stalledBytes -= last.held;

@@ -3,10 +3,12 @@ package io.stele.gateway.port;
 import io.netty.channel.Channel;
 import io.stele.transport.Limit;
 import io.stele.transport.LimitLog;
+import io.stele.transport.ReaderTimeouts;
 import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -16,24 +18,23 @@ import java.util.concurrent.TimeUnit;
  * Limits the memory of responses that clients have not read, over all connections and threads. Its lock also guards the
  * accounts of the connections, and no callback runs under it.
  *
- * <p>The next window of a long response, and the response to a read that can be repeated, wait while their connection
- * has much unread data or the budget is used up. A short read has a further allowance if its client has read all its
- * earlier responses. Nothing waits forever, because connections that read nothing for {@link #STALLED_SWEEPS_MAX}
- * seconds are then closed. Other responses are always sent, and beyond {@link #CLOSE_FACTOR} budgets the connection
- * with the most unread data is closed.
+ * <p>Within the account's share, responses are read ahead of their clients. Beyond it, each gets what its client has
+ * credit for, and only when the account is full do they wait, in order of arrival. Connections that read nothing are
+ * then closed: see {@link ReaderTimeouts}. Short responses and those to writes are always sent. Far beyond the limit,
+ * the connection with the most unread data is closed.
  */
 public final class UnreadBudget {
-    /** One connection may hold the budget divided by this. */
+    /** One connection may read ahead by the share divided by this. */
     static final int CONNECTIONS_MIN = 8;
 
-    /** Beyond this many budgets, even clients that read promptly must wait. */
-    static final int READERS_FACTOR = 2;
+    /** Responses that cannot wait may exceed the account's limit by this many shares. */
+    static final int EXCESS_SHARES = 2;
 
-    static final int CLOSE_FACTOR = 3;
-    static final int STALLED_SWEEPS_MAX = 10;
+    static final long BLOCKING_SWEEPS = TimeUnit.NANOSECONDS.toSeconds(ReaderTimeouts.BLOCKING_NS);
+    static final long STALLED_SWEEPS = TimeUnit.NANOSECONDS.toSeconds(ReaderTimeouts.STALLED_NS);
 
-    /** Applies to a watch's long revision even if nothing waits. Shorter than the time after which that is stalled. */
-    static final int STALLED_REVISION_SWEEPS_MAX = 15;
+    /** A frame gets the free memory divided by this, so that as many clients could stop reading at once. */
+    private static final int READERS = 5_000;
 
     private static final long SWEEP_INTERVAL_SECONDS = 1;
 
@@ -42,11 +43,12 @@ public final class UnreadBudget {
     private final LimitLog limits;
     private final LinkedHashSet<UnreadResponses> connections = new LinkedHashSet<>();
 
-    /** Connections with waiting responses, least recently served first. */
-    private final LinkedHashSet<UnreadResponses> waiting = new LinkedHashSet<>();
+    /** The frames that wait for memory, oldest first, and what to run when they have it. */
+    private final LinkedHashMap<UnreadResponses.Reservation, Runnable> waiting = new LinkedHashMap<>();
 
     private Future<?> sweeping;
 
+    /** {@code bytesMax}: the share, or the longest value if that is more. */
     public UnreadBudget(MemoryAccount account, long bytesMax, LimitLog limits) {
         this.account = account;
         this.bytesMax = bytesMax;
@@ -67,13 +69,15 @@ public final class UnreadBudget {
         return account.bytes();
     }
 
+    int fairLength() {
+        return (int) Math.max(0, (account.limitBytes() - bytes()) / READERS);
+    }
+
     // ---- called under the lock; the caller runs the tasks that they return after releasing it
 
-    /** Whether a connection with {@code held} unread bytes may be sent more. */
-    boolean hasCapacity(long held, boolean isPromptReader) {
-        return (held == 0 && isPromptReader)
-                ? bytes() < READERS_FACTOR * bytesMax && !account.isOverdrawn()
-                : bytes() < bytesMax && held < bytesMax / CONNECTIONS_MIN;
+    /** For a connection with {@code held} unread bytes. */
+    boolean allowsReadAhead(long held) {
+        return bytes() < bytesMax && held < bytesMax / CONNECTIONS_MIN && waiting.isEmpty();
     }
 
     /** Charges bytes for which there was capacity. */
@@ -83,47 +87,51 @@ public final class UnreadBudget {
 
     /** Charges bytes that are sent in any case. */
     List<Runnable> grown(long length) {
-        if (account.add(length) <= CLOSE_FACTOR * bytesMax && (bytes() <= bytesMax || !account.isOverdrawn())) {
+        if (account.add(length) <= account.limitBytes() + EXCESS_SHARES * bytesMax
+                && (bytes() <= bytesMax || !account.isOverdrawn())) {
             return List.of();
         }
         UnreadResponses largest = Collections.max(connections, Comparator.comparingLong(UnreadResponses::held));
         List<Runnable> tasks = new ArrayList<>(largest.leave());
-        tasks.add(() -> limits.onReached(Limit.MEMORY));
-        tasks.add(() -> largest.onOwnThread(largest::close));
+        tasks.add(() -> largest.onOwnThread(() -> close(largest, Limit.MEMORY)));
         return tasks;
     }
 
     List<Runnable> shrunk(long length) {
-        long left = account.add(-length);
-        assert left >= 0;
+        account.add(-length);
         if (waiting.isEmpty()) {
             return List.of();
         }
         List<Runnable> tasks = new ArrayList<>();
-        for (UnreadResponses connection : List.copyOf(waiting)) {
-            if (connection.resume(tasks)) {
-                waiting.remove(connection);
-                if (connection.isWaiting()) {
-                    waiting.add(connection);
-                }
-            }
+        while (!waiting.isEmpty() && !account.isFull()) {
+            UnreadResponses.Reservation oldest = waiting.keySet().iterator().next();
+            Runnable then = waiting.remove(oldest);
+            oldest.take();
+            tasks.add(() -> oldest.connection().onOwnThread(then));
         }
         return tasks;
     }
 
-    /** Queues a connection that has a waiting response. */
-    void await(UnreadResponses connection) {
-        waiting.add(connection);
-        sweepLater(connection);
+    /** Returns false if the frame has to wait. */
+    boolean takeOrAwait(UnreadResponses.Reservation frame, Runnable then) {
+        if (waiting.isEmpty() && !account.isFull()) {
+            frame.take();
+            return true;
+        }
+        waiting.put(frame, then);
+        sweepLater(frame.connection());
+        return false;
     }
 
-    void stopWaiting(UnreadResponses connection) {
-        waiting.remove(connection);
+    void stopWaiting(UnreadResponses.Reservation frame) {
+        if (!waiting.isEmpty()) {
+            waiting.remove(frame);
+        }
     }
 
     void left(UnreadResponses connection) {
         connections.remove(connection);
-        waiting.remove(connection);
+        waiting.keySet().removeIf(frame -> frame.connection() == connection);
     }
 
     /** Starts the periodic sweep of all connections, unless it is running. */
@@ -139,31 +147,33 @@ public final class UnreadBudget {
     /** Closes stalled connections that block others or hold a long revision. */
     void sweep() {
         List<UnreadResponses> holders;
+        List<Runnable> tasks;
         synchronized (this) {
+            tasks = shrunk(0); // another use may have returned a part of the reserve
             holders = connections.stream().filter(UnreadResponses::holdsAny).toList();
             if (waiting.isEmpty() && holders.stream().noneMatch(UnreadResponses::isReadingRevision)) {
                 sweeping.cancel(false);
             }
         }
+        tasks.forEach(Runnable::run);
         holders.forEach(connection -> connection.onOwnThread(() -> closeIfStalled(connection)));
     }
 
     private void closeIfStalled(UnreadResponses connection) {
-        boolean isToClose;
+        int stalled;
+        boolean blocksOthers;
         synchronized (this) {
-            int stalled = connection.stalledSweeps();
-            boolean blocksOthers = bytes() >= bytesMax && !waiting.isEmpty();
-            isToClose = (stalled >= STALLED_SWEEPS_MAX && blocksOthers)
-                    || (stalled >= STALLED_REVISION_SWEEPS_MAX && connection.isReadingRevision());
+            stalled = connection.stalledSweeps();
+            blocksOthers = !waiting.isEmpty();
         }
-        if (isToClose) {
-            closeBlocking(connection);
+        if (stalled >= (blocksOthers ? BLOCKING_SWEEPS : STALLED_SWEEPS)) {
+            close(connection, blocksOthers ? Limit.BLOCKING_READER : Limit.STALLED_READER);
         }
     }
 
     /** On the connection's thread. */
-    void closeBlocking(UnreadResponses connection) {
-        limits.onReached(Limit.BLOCKING_READER);
+    void close(UnreadResponses connection, Limit limit) {
+        limits.onReached(limit, connection.describe());
         connection.close();
     }
 }

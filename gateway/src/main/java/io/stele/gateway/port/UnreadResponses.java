@@ -7,32 +7,27 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
-import java.util.LinkedHashMap;
+import io.stele.transport.Limit;
 import java.util.List;
-import java.util.Map;
 
 /**
  * One connection's account in the {@link UnreadBudget}, whose lock guards it. It sits near the head of the pipeline,
  * where it counts the bytes that go to the client. Its public methods are for the connection's thread.
  */
 public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
-    /** Shorter responses never wait. */
-    private static final int SHORT_RESPONSE_BYTES = 16 * 1024;
 
     /** Less than this can be pings and acknowledgements, and does not show that the client reads responses. */
     private static final int PROGRESS_BYTES = 1024;
 
     private final UnreadBudget budget;
     private final Channel channel;
-    private final LinkedHashMap<Reservation, Runnable> waiting = new LinkedHashMap<>();
+
     private long held;
+    private int filledCount;
     private int revisionCount;
     private long writtenBytes;
     private long readBytesBefore;
     private int stalledSweeps;
-
-    /** Whether the client has read at least one response. */
-    private boolean isReader;
 
     private boolean isOver;
 
@@ -40,49 +35,48 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
     public final class Reservation {
         private int length;
         private boolean isHeld;
-        private boolean isWindow;
+
+        /** Whether the bytes have come from the node, so that it is the client that keeps them. */
+        private boolean isFilled;
+
         private boolean isRevision;
 
         /** Whether it holds or awaits anything. Only the connection's thread uses this, so it needs no lock. */
         private boolean isInUse;
 
-        /**
-         * Whether a response of this length may be sent now. If not, the caller drops it and repeats its request when
-         * {@code again} runs, with the memory reserved.
-         */
-        public boolean suffices(int responseLength, Runnable again) {
-            return isInUse || responseLength <= SHORT_RESPONSE_BYTES || acquire(responseLength, false, again);
-        }
-
-        /** Reserves a window of a long response. If it returns false, {@code then} runs once it has been reserved. */
-        public boolean reserve(int windowLength, Runnable then) {
-            return acquire(windowLength, true, then);
-        }
-
-        private boolean acquire(int wantedLength, boolean wantsWindow, Runnable then) {
+        /** Reserves bytes that the client may have no credit for, if memory is plentiful. It never waits. */
+        public boolean tryReadAhead(int wantedLength) {
             assert !isInUse;
-            isInUse = true;
             synchronized (budget) {
-                length = wantedLength;
-                isWindow = wantsWindow;
-                if (isOver) {
-                    return true; // the call is about to be cancelled
-                }
-                if (waiting.isEmpty() && fits()) {
+                if (!isOver && budget.allowsReadAhead(held)) {
+                    isInUse = true;
+                    length = wantedLength;
                     take();
-                    return true;
                 }
-                waiting.put(this, then);
-                budget.await(UnreadResponses.this);
-                return false;
+                return isInUse;
             }
         }
 
-        private boolean fits() {
-            return budget.hasCapacity(held, isReader && !isWindow);
+        /** The most that one response should reserve without read-ahead, whatever its credit. */
+        public int fairLength() {
+            return budget.fairLength();
         }
 
-        private void take() {
+        /** Reserves a frame. If it returns false, {@code then} runs once that has been done. */
+        public boolean reserve(int frameLength, Runnable then) {
+            assert !isInUse;
+            isInUse = true;
+            synchronized (budget) {
+                length = frameLength;
+                return isOver || budget.takeOrAwait(this, then); // the calls of a closed connection are being cancelled
+            }
+        }
+
+        UnreadResponses connection() {
+            return UnreadResponses.this;
+        }
+
+        void take() {
             isHeld = true;
             held += length;
             budget.reserved(length);
@@ -105,6 +99,8 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
                 }
                 int grownLength = newLength - (isHeld ? length : 0);
                 isHeld = true;
+                filledCount += isFilled ? 0 : 1;
+                isFilled = true;
                 length = newLength;
                 held += grownLength;
                 tasks = grownLength > 0 ? budget.grown(grownLength) : budget.shrunk(-grownLength);
@@ -131,7 +127,7 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         public void closeUnlessRead() {
             channel.eventLoop().execute(() -> {
                 if (isRevision) {
-                    budget.closeBlocking(UnreadResponses.this);
+                    budget.close(UnreadResponses.this, Limit.BLOCKING_READER);
                 }
             });
         }
@@ -144,13 +140,12 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
             isInUse = false;
             List<Runnable> tasks = List.of();
             synchronized (budget) {
-                if (!waiting.isEmpty() && waiting.remove(this) != null && waiting.isEmpty()) {
-                    budget.stopWaiting(UnreadResponses.this);
-                }
+                budget.stopWaiting(this);
+                filledCount -= isFilled ? 1 : 0;
+                isFilled = false;
                 revisionCount -= isRevision ? 1 : 0;
                 isRevision = false;
                 if (isHeld && !isOver) {
-                    isReader = true;
                     stalledSweeps = 0;
                     held -= length;
                     tasks = budget.shrunk(length);
@@ -201,6 +196,11 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         channel.unsafe().close(channel.voidPromise());
     }
 
+    /** For the log. */
+    String describe() {
+        return "client " + channel.remoteAddress();
+    }
+
     EventLoop eventLoop() {
         return channel.eventLoop();
     }
@@ -209,7 +209,6 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 
     /** Gives all memory back. Returns the tasks that resume other connections. */
     List<Runnable> leave() {
-        waiting.clear();
         budget.left(this);
         long rest = held;
         held = 0;
@@ -217,32 +216,12 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         return budget.shrunk(rest);
     }
 
-    /** Reserves memory for the waiting responses that fit now, and adds their tasks. Returns whether there were any. */
-    boolean resume(List<Runnable> tasks) {
-        int taskCount = tasks.size();
-        for (var entries = waiting.entrySet().iterator(); entries.hasNext(); ) {
-            Map.Entry<Reservation, Runnable> next = entries.next();
-            if (!next.getKey().fits()) {
-                break;
-            }
-            Runnable then = next.getValue();
-            next.getKey().take();
-            entries.remove();
-            tasks.add(() -> onOwnThread(then));
-        }
-        return tasks.size() > taskCount;
-    }
-
-    boolean isWaiting() {
-        return !waiting.isEmpty();
-    }
-
     boolean isReadingRevision() {
         return revisionCount > 0;
     }
 
     boolean holdsAny() {
-        return held > 0 || revisionCount > 0;
+        return filledCount > 0 || revisionCount > 0;
     }
 
     /** Once per sweep, on its own thread. Returns for how many sweeps in a row the client has read nothing. */

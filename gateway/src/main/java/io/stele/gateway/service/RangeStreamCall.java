@@ -12,6 +12,7 @@ import io.stele.gateway.node.Statuses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import org.agrona.DirectBuffer;
 
 /**
  * One RangeStream call, with a chunk for each slice of the node. The chunk with the last pair has the header and the
@@ -20,10 +21,12 @@ import io.stele.transport.MessageSequence;
 final class RangeStreamCall implements ReplyHandler {
     private final NodeCalls node;
     private final ResponseSink<WireMessage> sink;
+    private final GapFiller output;
 
     RangeStreamCall(NodeCalls node, ResponseSink<WireMessage> sink) {
         this.node = node;
         this.sink = sink;
+        output = new GapFiller(sink);
     }
 
     void start(RangeRequest request) {
@@ -36,9 +39,13 @@ final class RangeStreamCall implements ReplyHandler {
             return;
         }
 
-        PacedReply reply = new PacedReply(node, sink.caller(), sink.reservation(), sink::isReady, this);
-        sink.onCancel(reply::cancel);
+        PacedReply reply = new PacedReply(node, sink, this);
         sink.onReady(reply::resume);
+        sink.onCancel(() -> {
+            reply.cancel();
+            output.close();
+        });
+
         reply.read(PacedReply.Kind.STREAM, () -> node.writer().range(request));
     }
 
@@ -67,12 +74,12 @@ final class RangeStreamCall implements ReplyHandler {
 
     @Override
     public void onPart(MessageSequence part) {
-        sink.send(chunk(part));
+        output.send(chunk(part), false);
     }
 
     @Override
     public void onReply(MessageSequence reply) {
-        sink.reply(chunk(reply));
+        output.send(chunk(reply), true);
     }
 
     private WireMessage chunk(MessageSequence frame) {
@@ -81,8 +88,25 @@ final class RangeStreamCall implements ReplyHandler {
                 .nested(ByteBufAllocator.DEFAULT, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER);
     }
 
+    /** A line of JSON is printed whole, because it is one HTTP chunk. */
+    @Override
+    public boolean takesCutFrames() {
+        return !sink.isJson();
+    }
+
+    @Override
+    public void onValuePiece(DirectBuffer buffer, int offset, int length) {
+        output.fill(buffer, offset, length);
+    }
+
+    @Override
+    public boolean awaitsValues() {
+        return output.isFilling();
+    }
+
     @Override
     public void onFailure(Status status) {
-        sink.fail(status);
+        output.close();
+        sink.failRepeatable(status);
     }
 }

@@ -28,7 +28,7 @@ final class SnapshotCall implements ReplyHandler {
     }
 
     void start() {
-        PacedReply reply = new PacedReply(node, sink.caller(), sink.reservation(), sink::isReady, this);
+        PacedReply reply = new PacedReply(node, sink, this);
         sink.onCancel(reply::cancel);
         sink.onReady(reply::resume);
         reply.send(PacedReply.Kind.STREAM, node.writer().snapshot());

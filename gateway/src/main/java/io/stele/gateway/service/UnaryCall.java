@@ -13,6 +13,7 @@ import io.stele.transport.Limit;
 import io.stele.transport.MessageSequence;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
 
 /**
  * One call whose single response may be of any length. A reply of one frame is translated whole. A longer one is
@@ -24,6 +25,7 @@ final class UnaryCall implements ReplyHandler {
 
     private final NodeCalls node;
     private final ResponseSink<WireMessage> sink;
+    private final GapFiller output;
     private final BiFunction<ReplyReader, MessageSequence, WireMessage> whole;
     private final PacedReply reply;
     private LongResponse response;
@@ -35,9 +37,14 @@ final class UnaryCall implements ReplyHandler {
             BiFunction<ReplyReader, MessageSequence, WireMessage> whole) {
         this.node = node;
         this.sink = sink;
+        output = new GapFiller(sink);
         this.whole = whole;
-        reply = new PacedReply(node, sink.caller(), sink.reservation(), sink::isReady, this);
-        sink.onCancel(reply::cancel);
+        reply = new PacedReply(node, sink, this);
+        sink.onReady(reply::resume);
+        sink.onCancel(() -> {
+            reply.cancel();
+            output.close();
+        });
     }
 
     /** Sends a request that may write. Nothing of it is kept. */
@@ -60,23 +67,41 @@ final class UnaryCall implements ReplyHandler {
                 sink.abort(TOO_LONG);
                 return;
             }
-            sink.onReady(reply::resume);
         }
-        sink.sendPart(response.translate(part, false));
+        output.sendPart(response.translate(part, false), false);
     }
 
     @Override
     public void onReply(MessageSequence last) {
         if (response == null) {
-            sink.reply(whole.apply(node.reader(), last));
+            output.send(whole.apply(node.reader(), last), true);
         } else {
-            sink.sendPart(response.translate(last, true));
-            sink.end();
+            output.sendPart(response.translate(last, true), true);
         }
     }
 
     @Override
+    public boolean takesCutFrames() {
+        return true;
+    }
+
+    @Override
+    public void onValuePiece(DirectBuffer buffer, int offset, int length) {
+        output.fill(buffer, offset, length);
+    }
+
+    @Override
+    public boolean awaitsValues() {
+        return output.isFilling();
+    }
+
+    @Override
     public void onFailure(Status status) {
-        sink.fail(status);
+        output.close();
+        if (reply.isRepeatable()) {
+            sink.failRepeatable(status);
+        } else {
+            sink.fail(status);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.stele.gateway.node.NodeConnection;
 import io.stele.gateway.node.RevisionBudget;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.Limit;
+import io.stele.transport.ReaderTimeouts;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
@@ -25,11 +26,6 @@ import java.util.concurrent.TimeUnit;
 final class WatchFlow implements RevisionBudget.Assembly {
     /** Requests that a client may send while it is behind, beyond one for each response that it reads. */
     private static final int REQUESTS_AHEAD_MAX = 256;
-
-    private static final long BLOCKING_SECONDS_MAX = 5;
-
-    /** After this time, other streams stop waiting for a revision that its client reads slowly. */
-    private static final long STALLED_SECONDS = 20;
 
     /** etcd's clients watch again after UNAVAILABLE. */
     private static final Status NO_MEMORY = Status.UNAVAILABLE.withDescription("stele: " + Limit.MEMORY.description());
@@ -187,7 +183,7 @@ final class WatchFlow implements RevisionBudget.Assembly {
 
     private void startSending() {
         if (stallTimer == null) {
-            stallTimer = node.eventLoop().schedule(share::stall, STALLED_SECONDS, TimeUnit.SECONDS);
+            stallTimer = node.eventLoop().schedule(share::stall, ReaderTimeouts.BLOCKING_NS, TimeUnit.NANOSECONDS);
             sink.reservation().holdRevision();
             share.complete();
         }
@@ -205,7 +201,8 @@ final class WatchFlow implements RevisionBudget.Assembly {
     private void checkBlockingLater() {
         if (blockingCheck == null && !sink.isOver() && !isClientCaughtUp()) {
             hasSentSinceCheck = false;
-            blockingCheck = node.eventLoop().schedule(this::checkBlocking, BLOCKING_SECONDS_MAX, TimeUnit.SECONDS);
+            blockingCheck =
+                    node.eventLoop().schedule(this::checkBlocking, ReaderTimeouts.BLOCKING_NS, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -63,7 +63,13 @@ final class ListCall implements ReplyHandler {
     private void readRest() {
         RangeRequest rest =
                 listing.rest().setRevision(revision).setSerializable(true).build();
-        reply = new PacedReply(node, caller, sink.reservation(), () -> !isListing && sink.isReady(), this);
+        reply = new PacedReply(
+                node,
+                caller,
+                sink.reservation(),
+                () -> !isListing && sink.isReady() ? Integer.MAX_VALUE : 0,
+                true,
+                this);
         reply.read(PacedReply.Kind.STREAM, () -> node.writer().range(rest));
     }
 

@@ -69,7 +69,7 @@ public final class JsonPrinter implements AutoCloseable {
         return new JsonPrinter(type, message.length(), true).add(message).all();
     }
 
-    /** Takes ownership of the message's next bytes, which end between two fields, at any depth. */
+    /** Takes ownership of the message's next bytes, which end between two fields or 3n bytes into a value. */
     public JsonPrinter add(WireMessage part) {
         addedLength += part.length();
         message.append(part);
@@ -180,7 +180,8 @@ public final class JsonPrinter implements AutoCloseable {
     }
 
     private void bytes() {
-        int length = Math.min(bytesLeft, CHUNK_LENGTH);
+        int length = Math.min(Math.min(bytesLeft, CHUNK_LENGTH), message.length());
+        assert length == bytesLeft || length % 3 == 0 : "base64 would be padded within a value";
         out.append(Base64.getEncoder().encodeToString(message.readBytes(length)));
         bytesLeft -= length;
         if (bytesLeft == 0) {

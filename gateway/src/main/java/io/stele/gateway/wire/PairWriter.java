@@ -38,6 +38,9 @@ final class PairWriter {
     private long version;
     private long lease;
 
+    /** Whether the pair is a stub: see {@link io.stele.transport.CutFrameDescriptor}. */
+    private boolean isCut;
+
     /** Encodes the reply's next message, which must be a pair, as a field of the response. */
     void writeNext(MessageSequence reply, WireBuffer out) {
         reply.next(KeyValueDecoder.TEMPLATE_ID);
@@ -48,7 +51,7 @@ final class PairWriter {
     void writeCurrent(MessageSequence reply, int tag, WireBuffer out) {
         wrap(reply);
         int length = length();
-        out.reserve(1 + varintLength(length) + length);
+        out.reserve(1 + varintLength(length) + length - (isCut ? valueLength : 0));
         out.tag(tag);
         out.varint(length);
         write(out);
@@ -82,7 +85,11 @@ final class PairWriter {
         valueOffset = valueStart + LENGTH_LENGTH;
         createRevision = created;
         modRevision = modified;
-        version = versionNumber;
+        isCut = versionNumber < 0;
+        version = Math.abs(versionNumber);
+        if (isCut) {
+            valueLength = buffer.getInt(valueOffset, java.nio.ByteOrder.LITTLE_ENDIAN);
+        }
         lease = leaseId;
     }
 
@@ -101,7 +108,12 @@ final class PairWriter {
         out.field(TAG_CREATE_REVISION, createRevision);
         out.field(TAG_MOD_REVISION, modRevision);
         out.field(TAG_VERSION, version);
-        out.bytes(TAG_VALUE, source, valueOffset, valueLength);
+        if (isCut) {
+            out.gap(TAG_VALUE, valueLength);
+            out.reserve(fieldLength(lease));
+        } else {
+            out.bytes(TAG_VALUE, source, valueOffset, valueLength);
+        }
         out.field(TAG_LEASE, lease);
     }
 }

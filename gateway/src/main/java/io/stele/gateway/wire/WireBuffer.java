@@ -17,6 +17,10 @@ final class WireBuffer {
     private final ByteBufAllocator allocator;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private WireMessage message = new WireMessage();
+
+    /** The part of the message after its last gap. */
+    private WireMessage last = message;
+
     private ByteBuf piece;
     private int pieceLength = PIECE_LENGTH_MIN;
 
@@ -32,11 +36,12 @@ final class WireBuffer {
     /** Takes what was written. The caller owns it. */
     WireMessage take() {
         if (piece != null) {
-            message.add(piece);
+            last.add(piece);
             piece = null;
         }
         WireMessage done = message;
         message = new WireMessage();
+        last = message;
         return done;
     }
 
@@ -50,7 +55,7 @@ final class WireBuffer {
             return;
         }
         if (piece != null) {
-            message.add(piece);
+            last.add(piece);
             pieceLength = Math.min(PIECE_LENGTH_MAX, 4 * pieceLength);
         }
         piece = allocator.directBuffer(Math.max(length, pieceLength));
@@ -76,6 +81,16 @@ final class WireBuffer {
         view.wrap(piece.memoryAddress() + position, length);
         view.putBytes(0, source, offset, length);
         piece.writerIndex(position + length);
+    }
+
+    /** Begins a field whose bytes come later. What has been reserved ends here. */
+    void gap(int tag, int length) {
+        piece.writeByte(tag);
+        varint(length);
+        last.add(piece);
+        piece = null;
+        pieceLength = PIECE_LENGTH_MIN;
+        last = last.addGap(length);
     }
 
     void field(int tag, long value) {

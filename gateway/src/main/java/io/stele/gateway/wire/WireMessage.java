@@ -14,10 +14,12 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * An encoded message, in buffers that are released one by one as they are sent. It has one owner, which must send or
- * release it.
+ * release it. Only a {@code GapFiller} can send one that has gaps, where values were cut from its frame.
  */
 public final class WireMessage extends InputStream {
     private static final int HEAP_LENGTH_MAX = 16 * 1024;
@@ -26,6 +28,11 @@ public final class WireMessage extends InputStream {
     private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>(2);
     private int remaining;
     private boolean isJson;
+
+    /** The length of a cut value that follows the pieces, and what follows that; 0 and null if there is none. */
+    private int gapLength;
+
+    private WireMessage afterGap;
 
     WireMessage() {}
 
@@ -49,7 +56,7 @@ public final class WireMessage extends InputStream {
     public WireMessage nested(ByteBufAllocator allocator, int fieldNumber) {
         ByteBuf prefix = allocator.directBuffer(8);
         prefix.writeByte(fieldNumber << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-        int rest = remaining;
+        int rest = length();
         while (rest > 0x7F) {
             prefix.writeByte((rest & 0x7F) | 0x80);
             rest >>>= 7;
@@ -189,14 +196,42 @@ public final class WireMessage extends InputStream {
 
     /** Hands the pieces over in order, which leaves this message empty. */
     public void takePieces(Consumer<ByteBuf> owner) {
+        assert afterGap == null : "a message is sent without its cut values";
         for (ByteBuf piece = pieces.poll(); piece != null; piece = pieces.poll()) {
             remaining -= piece.readableBytes();
             owner.accept(piece);
         }
     }
 
+    /** Includes the gaps. */
     public int length() {
-        return remaining;
+        return afterGap == null ? remaining : remaining + gapLength + afterGap.length();
+    }
+
+    /** The length of the first gap; 0 if there is none. */
+    public int gapLength() {
+        return gapLength;
+    }
+
+    /** Appends a gap, and returns the part of this message that follows it. */
+    WireMessage addGap(int length) {
+        gapLength = length;
+        afterGap = new WireMessage();
+        return afterGap;
+    }
+
+    /** Ends this message at its first gap. Returns what follows the gap, which the caller owns, or null. */
+    public WireMessage splitAtGap() {
+        WireMessage rest = afterGap;
+        afterGap = null;
+        gapLength = 0;
+        return rest;
+    }
+
+    public static WireMessage copyOf(DirectBuffer bytes, int offset, int length) {
+        ByteBuf copy = ByteBufAllocator.DEFAULT.directBuffer(length, length);
+        new UnsafeBuffer(copy.memoryAddress(), length).putBytes(0, bytes, offset, length);
+        return new WireMessage().append(copy.writerIndex(length));
     }
 
     @Override
@@ -224,6 +259,7 @@ public final class WireMessage extends InputStream {
 
     @Override
     public void close() {
+        CloseHelper.close(splitAtGap());
         pieces.forEach(ByteBuf::release);
         pieces.clear();
         remaining = 0;

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RevisionBudgetTest {
-    private final RevisionBudget budget = new RevisionBudget(Budgets.account(), 100);
+    private final RevisionBudget budget = new RevisionBudget(Budgets.account(300), 100);
 
     private static final class ResponseSink implements RevisionBudget.Assembly {
         private boolean isPaused;

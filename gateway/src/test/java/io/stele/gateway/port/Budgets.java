@@ -13,12 +13,17 @@ public final class Budgets {
         return new MemoryBudget(MemoryBudget.FULL_BYTES).account(MemoryBudget.Use.UNREAD_RESPONSES);
     }
 
+    /** An account that is full at this many bytes, and is never overdrawn. */
+    public static MemoryAccount account(long limitBytes) {
+        return new MemoryAccount(limitBytes, limitBytes, () -> false);
+    }
+
     public static LimitLog unlogged() {
         return new LimitLog(line -> {}, () -> 0);
     }
 
     public static UnreadBudget unread(long bytesMax) {
-        return new UnreadBudget(account(), bytesMax, unlogged());
+        return new UnreadBudget(account(2 * bytesMax), bytesMax, unlogged());
     }
 
     public static PartialBudget partial(long bytesMax, long requestBytesMax, LongSupplier clockNs) {

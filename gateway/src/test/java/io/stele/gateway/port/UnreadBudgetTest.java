@@ -14,6 +14,8 @@ class UnreadBudgetTest {
     private static final int LONG = 100_000;
     private static final int BUDGET = UnreadBudget.CONNECTIONS_MIN * LONG;
 
+    private static final int LIMIT = 2 * BUDGET;
+
     private final UnreadBudget budget = Budgets.unread(BUDGET);
     private final EmbeddedChannel first = new EmbeddedChannel();
     private final EmbeddedChannel second = new EmbeddedChannel();
@@ -33,69 +35,68 @@ class UnreadBudgetTest {
         return reservation;
     }
 
-    private boolean suffices(UnreadResponses responses, int length, String name) {
-        return responses.open().suffices(length, () -> retries.add(name));
+    private boolean reserve(UnreadResponses responses, int length, String name) {
+        return responses.open().reserve(length, () -> retries.add(name));
     }
 
-    private void sweep(int count) {
-        for (int i = 0; i < count; i++) {
+    private void sweep(long count) {
+        for (long i = 0; i < count; i++) {
             budget.sweep();
         }
     }
 
     @Test
-    void shouldDelayOnlyConnectionsWithMuchUnreadData() {
+    void shouldReadAheadOnlyForConnectionsWithLittleUnreadData() {
         UnreadResponses.Reservation held = hold(firstResponses, LONG);
-        assertFalse(suffices(firstResponses, LONG, "again"));
-        assertFalse(suffices(firstResponses, LONG, "and again"));
-        assertTrue(suffices(firstResponses, 100, ""), "short answers do not wait");
-        assertTrue(suffices(secondResponses, LONG, ""));
-        assertEquals(List.of(), retries);
+        assertFalse(firstResponses.open().tryReadAhead(LONG));
+        assertTrue(secondResponses.open().tryReadAhead(LONG));
         held.end();
-        assertEquals(List.of("again"), retries);
-        assertEquals(2 * LONG, budget.bytes(), "the retried response, and that of the second connection");
+        assertTrue(firstResponses.open().tryReadAhead(LONG));
+        assertEquals(2 * LONG, budget.bytes());
     }
 
-    /** Long responses could otherwise keep the budget full for as long as they last. */
     @Test
-    void shouldLetShortReadsOvertakeWindowsOfLongResponses() {
-        hold(secondResponses, LONG).end();
-        UnreadResponses.Reservation held = hold(firstResponses, BUDGET);
-        UnreadResponses.Reservation window = secondResponses.open();
-        assertFalse(window.reserve(LONG, () -> retries.add("window")));
-        UnreadResponses third = open(new EmbeddedChannel());
-        hold(third, LONG).end();
-        assertTrue(suffices(third, LONG, ""));
+    void shouldServeWaitingFramesInOrderAsFarAsMemoryIsFreed() {
+        hold(firstResponses, LIMIT - LONG);
+        UnreadResponses.Reservation held = hold(firstResponses, LONG);
+        assertFalse(reserve(secondResponses, LONG, "older"));
+        assertFalse(reserve(firstResponses, LONG, "newer"));
         held.end();
-        assertEquals(List.of("window"), retries);
+        assertEquals(List.of("older"), retries);
+    }
+
+    @Test
+    void shouldNotCloseAConnectionThatWaitsForTheNode() {
+        assertTrue(reserve(firstResponses, LIMIT, ""));
+        assertFalse(reserve(secondResponses, LONG, "second"));
+        sweep(2 * UnreadBudget.BLOCKING_SWEEPS);
+        assertTrue(first.isOpen());
     }
 
     @Test
     void shouldNotRetryACancelledResponse() {
-        UnreadResponses.Reservation held = hold(firstResponses, LONG);
+        UnreadResponses.Reservation held = hold(firstResponses, LIMIT);
         UnreadResponses.Reservation left = firstResponses.open();
-        assertFalse(left.suffices(LONG, () -> retries.add("left")));
-        assertFalse(suffices(firstResponses, LONG, "again"));
+        assertFalse(left.reserve(LONG, () -> retries.add("left")));
+        assertFalse(reserve(firstResponses, LONG, "again"));
         left.end();
         held.end();
         assertEquals(List.of("again"), retries);
     }
 
     @Test
-    void shouldServeReadersWhileOthersFillTheBudget() {
-        hold(secondResponses, LONG).end();
-        UnreadResponses.Reservation held = hold(firstResponses, BUDGET);
-        assertTrue(suffices(secondResponses, LONG, ""));
-        assertFalse(suffices(open(new EmbeddedChannel()), LONG, "stranger"));
-        held.end();
-        assertEquals(List.of("stranger"), retries);
+    void shouldServeByCreditWhileReadAheadFillsTheShare() {
+        hold(firstResponses, BUDGET);
+        assertFalse(secondResponses.open().tryReadAhead(LONG));
+        assertTrue(reserve(secondResponses, LONG, ""));
+        assertTrue(reserve(firstResponses, LONG, ""), "another stream of the same connection");
     }
 
     @Test
     void shouldCloseStalledConnectionsWhenOthersWait() {
-        hold(firstResponses, BUDGET);
-        assertFalse(suffices(secondResponses, LONG, "second"));
-        sweep(UnreadBudget.STALLED_SWEEPS_MAX - 1);
+        hold(firstResponses, LIMIT);
+        assertFalse(reserve(secondResponses, LONG, "second"));
+        sweep(UnreadBudget.BLOCKING_SWEEPS - 1);
         assertTrue(first.isOpen());
         sweep(1);
         assertFalse(first.isOpen());
@@ -105,10 +106,10 @@ class UnreadBudgetTest {
 
     @Test
     void shouldNotCloseSlowReaders() {
-        hold(firstResponses, BUDGET);
-        assertFalse(suffices(secondResponses, LONG, "second"));
+        hold(firstResponses, LIMIT);
+        assertFalse(reserve(secondResponses, LONG, "second"));
         for (int i = 0; i < 3; i++) {
-            sweep(UnreadBudget.STALLED_SWEEPS_MAX - 1);
+            sweep(UnreadBudget.BLOCKING_SWEEPS - 1);
             first.writeOutbound(Unpooled.wrappedBuffer(new byte[2000]));
         }
         assertTrue(first.isOpen());
@@ -119,7 +120,7 @@ class UnreadBudgetTest {
     void shouldCloseAConnectionThatReadsNothingOfALongRevision() {
         firstResponses.open().holdRevision();
         secondResponses.open().holdRevision();
-        sweep(UnreadBudget.STALLED_REVISION_SWEEPS_MAX - 1);
+        sweep(UnreadBudget.STALLED_SWEEPS - 1);
         second.writeOutbound(Unpooled.wrappedBuffer(new byte[2000]));
         sweep(1);
         assertFalse(first.isOpen());
@@ -129,7 +130,7 @@ class UnreadBudgetTest {
     @Test
     void shouldCloseTheLargestHolderFarBeyondTheBudget() {
         hold(firstResponses, BUDGET);
-        hold(secondResponses, (UnreadBudget.CLOSE_FACTOR - 1) * BUDGET);
+        hold(secondResponses, LIMIT + (UnreadBudget.EXCESS_SHARES - 1) * BUDGET);
         assertTrue(second.isOpen());
         hold(firstResponses, 1);
         assertTrue(first.isOpen());

@@ -76,6 +76,11 @@ final class SelectScan implements SlicedRead {
     }
 
     @Override
+    public long heldRevision() {
+        return revision;
+    }
+
+    @Override
     public boolean isDone() {
         return isDone;
     }

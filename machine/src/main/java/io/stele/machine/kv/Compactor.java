@@ -88,6 +88,11 @@ public final class Compactor {
         return hasPassed(revision) && (metadata.purgeRevision() == 0 || space.compacted.count() == 0);
     }
 
+    /** Whether the sweep is beyond a compaction at this revision, although it may be working on a later one. */
+    public boolean isBeyond(long revision) {
+        return revision <= 0 || (metadata.sweptTarget() >= revision && metadata.sweptMain() > revision);
+    }
+
     private boolean hasPassed(long revision) {
         return metadata.sweptTarget() >= revision && metadata.sweptMain() > metadata.sweptTarget();
     }

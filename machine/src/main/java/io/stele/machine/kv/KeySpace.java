@@ -253,7 +253,7 @@ public final class KeySpace {
     /** Adds a version to a reply as a pair. A reply that is only being measured does not read the value. */
     public void writePair(long main, int sub, ReplyEncoder reply) {
         if (reply.measured() == null) {
-            reply.keyValue(content(main, sub, pair), main);
+            reply.keyValue(content(main, sub, pair), main, sub);
             return;
         }
         header(main, sub, pair);

@@ -54,6 +54,16 @@ public final class MeasuredRead implements SlicedRead {
     }
 
     @Override
+    public long heldRevision() {
+        return read.heldRevision();
+    }
+
+    @Override
+    public boolean pinsPages() {
+        return read.pinsPages();
+    }
+
+    @Override
     public boolean isDone() {
         return read.isDone();
     }

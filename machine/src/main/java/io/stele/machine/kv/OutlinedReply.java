@@ -26,6 +26,7 @@ public final class OutlinedReply implements SlicedRead {
     private final KeySpace space;
     private final RangeScan scan;
     private final int rowsPerSlice;
+    private final long heldRevision;
     private final Runnable onClose;
     private final UnsafeBuffer outline;
     private final MessageSequence sequence = new MessageSequence();
@@ -53,6 +54,7 @@ public final class OutlinedReply implements SlicedRead {
         this.outline = new UnsafeBuffer(outline);
         this.rowsPerSlice = rowsPerSlice;
         this.onClose = onClose;
+        heldRevision = oldestRevision(outline);
         sequence.wrap(outline, 0, outline.capacity());
         openNextSource();
     }
@@ -226,6 +228,11 @@ public final class OutlinedReply implements SlicedRead {
     @Override
     public ReplyLengths lengths() {
         return isMeasured ? lengths : null;
+    }
+
+    @Override
+    public long heldRevision() {
+        return heldRevision;
     }
 
     @Override

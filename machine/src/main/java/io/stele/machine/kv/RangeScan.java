@@ -252,6 +252,11 @@ public final class RangeScan implements SlicedRead {
     }
 
     @Override
+    public long heldRevision() {
+        return revision;
+    }
+
+    @Override
     public boolean isDone() {
         return state == State.DONE;
     }

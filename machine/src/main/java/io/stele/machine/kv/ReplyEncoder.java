@@ -4,6 +4,7 @@ import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.layout.Slice;
 import io.stele.transport.ApiError;
+import io.stele.transport.CutFrameDescriptor;
 import io.stele.transport.ReplyLengths;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AlarmItemEncoder;
@@ -38,6 +39,7 @@ import io.stele.transport.codec.SnapshotReplyEncoder;
 import io.stele.transport.codec.TimingsEncoder;
 import io.stele.transport.codec.TxnReplyEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.function.Consumer;
@@ -91,6 +93,7 @@ public final class ReplyEncoder {
     private final EnumMap<ApiError, byte[]> errorTexts = new EnumMap<>(ApiError.class);
 
     final ReplyOutline sources = new ReplyOutline();
+    final List<CutValues.Value> longValues = new ArrayList<>();
 
     private MutableDirectBuffer buffer = new ExpandableDirectByteBuffer(FIRST_LENGTH);
     private int position;
@@ -119,6 +122,7 @@ public final class ReplyEncoder {
         failure = null;
         measured = null;
         sources.clear();
+        longValues.clear();
     }
 
     /** The term that replies carry from now on. */
@@ -204,6 +208,11 @@ public final class ReplyEncoder {
     public boolean takesPair() {
         isCut |= position >= wholeLength;
         return !isCut;
+    }
+
+    /** Whether {@link CutValues} would shorten the frame, for a client that has room for about this length. */
+    public boolean hasValuesBeyond(int frameLength) {
+        return !longValues.isEmpty() && longValues.get(longValues.size() - 1).isBeyond(frameLength);
     }
 
     /** Whether pairs were left out. */
@@ -502,12 +511,15 @@ public final class ReplyEncoder {
     }
 
     /** A pair whose content lies in the page store. */
-    void keyValue(RevisionView content, long modRevision) {
+    void keyValue(RevisionView content, long modRevision, int sub) {
         keyValue.wrapAndApplyHeader(buffer, position, header);
         keyValue.createRevision(content.createRevision()).modRevision(modRevision);
         keyValue.version(content.version()).lease(content.lease());
         keyValue.putKey(content.buffer(), content.keyOffset(), content.keyLength());
         keyValue.putValue(content.buffer(), content.valueOffset(), content.valueLength());
+        if (content.valueLength() > CutFrameDescriptor.WHOLE_VALUE_LENGTH_MAX) {
+            longValues.add(new CutValues.Value(position, keyValue.limit(), content.valueLength(), modRevision, sub));
+        }
         position = keyValue.limit();
     }
 

@@ -29,6 +29,16 @@ public interface SlicedRead extends AutoCloseable {
         return null;
     }
 
+    /** The revision beyond which it stops the removal of compacted versions; {@code Long.MAX_VALUE} if it does not. */
+    default long heldRevision() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Whether it keeps freed pages from being reused. */
+    default boolean pinsPages() {
+        return false;
+    }
+
     boolean isDone();
 
     /** Ends the read, finished or not. */

@@ -67,6 +67,11 @@ final class LeaseKeys implements SlicedRead {
     }
 
     @Override
+    public boolean pinsPages() {
+        return true;
+    }
+
+    @Override
     public boolean isDone() {
         return isDone;
     }

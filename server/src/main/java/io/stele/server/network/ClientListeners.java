@@ -6,6 +6,7 @@ import io.stele.server.config.Version;
 import io.stele.server.platform.DescriptorBudget;
 import io.stele.server.tls.ServerTls;
 import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortProtocol;
 import io.stele.transport.client.PortSecurity;
@@ -71,7 +72,7 @@ public final class ClientListeners implements AutoCloseable {
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
                 .partialBytesMax(Math.max(shareBytes, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
-                .queueBytesMax(shareBytes)
+                .unsent(context.memory().account(MemoryBudget.Use.UNSENT_REPLIES))
                 .connectionsPerAddressMax(config.frontEnds().connectionsPerAddressMax())
                 .socketsMax(DescriptorBudget.clientSockets(
                         ClientLinkContext.CONNECTIONS_MAX_DEFAULT,

@@ -60,6 +60,11 @@ public interface ClientLink extends AutoCloseable {
         return null;
     }
 
+    /** Whether the replies of all sockets leave memory for a long one. If not, the node is woken when some are sent. */
+    default boolean hasMemoryForLongReply() {
+        return true;
+    }
+
     /** The member's memory budget. The node asks for it once. */
     default MemoryBudget memory() {
         return new MemoryBudget(MemoryBudget.FULL_BYTES);

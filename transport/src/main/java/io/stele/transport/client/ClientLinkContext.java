@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.transport.ReaderTimeouts;
 import io.stele.transport.platform.DirectMemory;
 import io.stele.transport.platform.EarlySocket;
 import java.net.InetSocketAddress;
@@ -56,12 +57,13 @@ public final class ClientLinkContext {
     int inFlightMax = 1_000;
     int connectionQueueBytesMax = 4 * 1024 * 1024;
     long queueBytesMax = 64L * 1024 * 1024;
+    MemoryAccount unsent = new MemoryAccount(queueBytesMax);
     long partialBytesMax = 64L * 1024 * 1024;
     long handshakeTimeoutNs = TimeUnit.SECONDS.toNanos(5);
     long tlsTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long frameTimeoutNs = TimeUnit.SECONDS.toNanos(10);
-    long writeStallTimeoutNs = TimeUnit.SECONDS.toNanos(30);
-    long readerPauseNs = TimeUnit.MINUTES.toNanos(10);
+    long writeStallTimeoutNs = ReaderTimeouts.BLOCKING_NS;
+    long readerPauseNs = ReaderTimeouts.STALLED_NS;
     long idleTimeoutNs = TimeUnit.HOURS.toNanos(2);
 
     /** Listens on this address for all protocols. Port 0 picks a free one: see {@link NettyClientLink#ports}. */
@@ -202,7 +204,13 @@ public final class ClientLinkContext {
 
     /** The limit of unsent replies over all connections. As it fills, each connection's share shrinks. */
     public ClientLinkContext queueBytesMax(long value) {
-        queueBytesMax = value;
+        return unsent(new MemoryAccount(value));
+    }
+
+    /** Likewise, with an account that may borrow from the member's reserve. */
+    public ClientLinkContext unsent(MemoryAccount value) {
+        unsent = value;
+        queueBytesMax = value.shareBytes();
         return this;
     }
 
@@ -242,7 +250,7 @@ public final class ClientLinkContext {
         return memory;
     }
 
-    /** How long a client may read nothing: by default 10 minutes, or 30 s while the reply queues are filling up. */
+    /** How long a client may read nothing: see {@link ReaderTimeouts}. */
     long stallNs(boolean isQueueShort) {
         return isQueueShort ? writeStallTimeoutNs : readerPauseNs;
     }

@@ -18,7 +18,8 @@ public final class MemoryAccount {
         this(limitBytes, limitBytes, () -> true);
     }
 
-    MemoryAccount(long shareBytes, long limitBytes, BooleanSupplier isReserveUsedUp) {
+    /** An account that may go beyond its share, into a reserve that it has in common with others. */
+    public MemoryAccount(long shareBytes, long limitBytes, BooleanSupplier isReserveUsedUp) {
         this.shareBytes = shareBytes;
         this.limitBytes = limitBytes;
         this.isReserveUsedUp = isReserveUsedUp;
@@ -42,6 +43,11 @@ public final class MemoryAccount {
 
     public long bytes() {
         return bytes.get();
+    }
+
+    /** Sets the total, for a use that one thread measures. */
+    public void bytes(long total) {
+        bytes.lazySet(total);
     }
 
     /** What this use can have whatever the others hold. */

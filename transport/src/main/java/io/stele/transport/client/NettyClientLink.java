@@ -365,7 +365,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return context.memory;
     }
 
-    /** Whether unsent replies took more than half of their limit at the last send. Thread-safe. */
+    /** Whether unsent replies left less than half a share at the last count. Thread-safe. */
     boolean isQueueShort() {
         return isQueueShort;
     }
@@ -421,20 +421,40 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return isSharedLimitReached.get() && isSharedLimitReached.getAndSet(false);
     }
 
+    @Override
+    public boolean hasMemoryForLongReply() {
+        countFreeBytes();
+        if (isQueueShort) {
+            isSharedLimitReached.set(true);
+            countFreeBytes(); // memory may have been freed before the flag was set
+        }
+        return !isQueueShort;
+    }
+
     /** Dynamic threshold: a connection may queue as much as is free in total, up to its own limit. */
     private boolean hasCapacity(long queuedBytes, int framed) {
+        long freeBytes = countFreeBytes();
+        if (queuedBytes == 0) {
+            return framed <= SMALL_REPLY_LENGTH
+                    || context.unsent.bytes() == 0
+                    || framed <= freeBytes + context.queueBytesMax;
+        }
+        return queuedBytes + framed <= Math.min(context.connectionQueueBytesMax, freeBytes);
+    }
+
+    /** Brings the account of unsent replies up to date. The result is negative beyond its limit. */
+    private long countFreeBytes() {
         long totalBytes = acceptedBytes;
         for (NetworkLoop loop : loops) {
             totalBytes -= loop.flushedBytes();
         }
-        if (isQueueShort != totalBytes > context.queueBytesMax / 2) {
-            isQueueShort = totalBytes > context.queueBytesMax / 2;
+        MemoryAccount unsent = context.unsent;
+        unsent.bytes(totalBytes);
+        long freeBytes = (unsent.isOverdrawn() ? unsent.shareBytes() : unsent.limitBytes()) - totalBytes;
+        if (isQueueShort != freeBytes < context.queueBytesMax / 2) {
+            isQueueShort = freeBytes < context.queueBytesMax / 2;
         }
-        if (queuedBytes == 0) {
-            return framed <= SMALL_REPLY_LENGTH || totalBytes == 0 || totalBytes + framed <= 2 * context.queueBytesMax;
-        }
-        long share = Math.min(context.connectionQueueBytesMax, context.queueBytesMax - totalBytes);
-        return queuedBytes + framed <= share;
+        return freeBytes;
     }
 
     @Override

@@ -14,17 +14,38 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@link #lengths} is set.
  */
 public final class ReplyPace {
+    public static final int ANY_LENGTH = Integer.MAX_VALUE;
+
     private final boolean wantsLengths;
+    private final boolean takesCutFrames;
     private final AtomicLong allowedBytes = new AtomicLong();
     private volatile ReplyLengths lengths;
     private volatile boolean isCancelled;
 
-    public ReplyPace(boolean wantsLengths) {
+    private volatile int frameLength = ANY_LENGTH;
+
+    /** {@code takesCutFrames}: see {@link io.stele.transport.CutFrameDescriptor}. */
+    public ReplyPace(boolean wantsLengths, boolean takesCutFrames) {
+        this.takesCutFrames = takesCutFrames;
         this.wantsLengths = wantsLengths;
     }
 
     public boolean wantsLengths() {
         return wantsLengths;
+    }
+
+    public boolean takesCutFrames() {
+        return takesCutFrames;
+    }
+
+    /** About how long a frame the client has room for. */
+    public int frameLength() {
+        return frameLength;
+    }
+
+    /** For the client, before it sends the request or allows more. */
+    public void frameLength(int length) {
+        frameLength = length;
     }
 
     /** Null until the node has announced a long reply. */

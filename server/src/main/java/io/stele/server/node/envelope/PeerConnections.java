@@ -117,6 +117,11 @@ public final class PeerConnections implements ClientLink {
     }
 
     @Override
+    public boolean hasMemoryForLongReply() {
+        return clients.hasMemoryForLongReply();
+    }
+
+    @Override
     public MemoryBudget memory() {
         return clients.memory();
     }

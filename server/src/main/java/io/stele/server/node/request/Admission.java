@@ -92,7 +92,7 @@ final class Admission {
         };
     }
 
-    private boolean isServedDespiteCorruption(Envelope request) {
+    boolean isServedDespiteCorruption(Envelope request) {
         return switch (request.type().availability().onCorruption()) {
             case REFUSE -> false;
             case SERVE_UNLESS_FENCED -> !state.isFenced();

@@ -160,6 +160,11 @@ final class DelayedReplies {
                 || (machine.auth().revision() == revision && (machine.auth().isEnabled() || !isEnabled));
     }
 
+    /** Whether a client waits for a physical compaction. */
+    boolean awaitsSweep() {
+        return !compactions.isEmpty();
+    }
+
     int doWork(long nowNs) {
         int workCount = sendDue(compactions) + sendDue(authChanges) + expandDue(nowNs);
         for (; authChanges.hasExpired(nowNs); workCount++) {

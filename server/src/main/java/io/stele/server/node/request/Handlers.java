@@ -1,12 +1,16 @@
 package io.stele.server.node.request;
 
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.diagnostics.Reports;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.request.WaitingReads.Need;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
+import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 import org.agrona.DirectBuffer;
@@ -21,6 +25,7 @@ final class Handlers {
 
     private final SnapshotRequests snapshotRequests;
     private final HistoryHashes hashes;
+    private final WaitingReads waiting;
 
     /** The handlers that the pipeline also drives itself. */
     record Shared(
@@ -49,6 +54,7 @@ final class Handlers {
         scans = new RangeScans(state, responder, time, shared.longReplies);
         snapshotRequests = new SnapshotRequests(config, shared.longReplies, state, responder);
         hashes = new HistoryHashes(state, responder);
+        waiting = shared.longReplies.waiting();
     }
 
     /** Returns the work done, in keys read. The build fails if a request type has no case here. */
@@ -82,9 +88,8 @@ final class Handlers {
             case SELECT_WATCH -> refusableStream(request, () -> shared.watches.createSelecting(request, nowNs));
             case WATCH_CANCEL -> stream(request, () -> shared.watches.cancel(connectionId, buffer, offset));
             case WATCH_PROGRESS -> stream(request, () -> shared.watches.progress(connectionId, buffer, offset, nowNs));
-            case SNAPSHOT ->
-                refusableStream(request, () -> snapshotRequests.start(connectionId, request.correlationId(), nowNs));
-            case HASH_KV -> refusableStream(request, () -> hashes.start(connectionId, buffer, offset));
+            case SNAPSHOT -> streamInTurn(request, Need.SNAPSHOT, () -> snapshotRequests.start(request, nowNs), nowNs);
+            case HASH_KV -> streamInTurn(request, Need.HASH, () -> hashes.start(connectionId, buffer, offset), nowNs);
             case CANCEL -> stream(request, () -> cancel(connectionId, request.correlationId()));
             case PUT,
                     DELETE_RANGE,
@@ -110,11 +115,51 @@ final class Handlers {
 
     /** Continues long reads by a bounded number of slices. */
     int doWork(long nowNs) {
-        return hashes.doWork() + scans.doWork(nowNs) + shared.longReplies.doWork(nowNs);
+        int workCount = waiting.isEmpty() ? 0 : waiting.resume(this::isMet, request -> resume(request, nowNs));
+        return workCount + hashes.doWork() + scans.doWork(nowNs) + shared.longReplies.doWork(nowNs);
+    }
+
+    private boolean isMet(Need need) {
+        return switch (need) {
+            case HEAP -> shared.longReplies.hasHeapForRead();
+            case SORTED_ROWS -> shared.longReplies.maySortAgain();
+            case UNSENT_REPLIES -> shared.longReplies.hasLinkMemory();
+            case SNAPSHOT -> snapshotRequests.hasCapacity();
+            case HASH -> hashes.hasCapacity();
+        };
+    }
+
+    /** Its client may have lost its permission while it waited. */
+    private void resume(Envelope request, long nowNs) {
+        request.enter(Stage.APPLY, nowNs);
+        try {
+            if (!shared.access.confirm(request)) {
+                return;
+            }
+            if (request.type() == RequestType.SNAPSHOT || request.type() == RequestType.HASH_KV) {
+                execute(request, nowNs);
+            } else {
+                scans.restart(request, nowNs);
+            }
+        } catch (StorageException e) { // a damaged page: no queue holds the request any more
+            responder.fail(request, ApiError.UNHEALTHY);
+            throw e;
+        }
+    }
+
+    private void streamInTurn(Envelope request, Need need, Runnable handler, long nowNs) {
+        if (isMet(need) && !waiting.isAheadOf(request, need)) {
+            refusableStream(request, handler);
+        } else {
+            waiting.add(request, need, nowNs);
+        }
     }
 
     void onDisconnected(long connectionId) {
         shared.longReplies.onDisconnected(connectionId);
+        waiting.removeIf(
+                request -> request.connectionId() == connectionId,
+                request -> responder.release(request, ErrorCode.CANCELLED));
         hashes.onDisconnected(connectionId);
         scans.onDisconnected(connectionId);
         shared.watches.onDisconnected(connectionId);
@@ -123,6 +168,7 @@ final class Handlers {
     /** Fails the long reads, because the pages that they pin are going away. */
     void abortScans() {
         shared.longReplies.failAll();
+        waiting.removeIf(request -> true, request -> responder.fail(request, ApiError.LEADER_CHANGED));
         hashes.failAll();
         scans.failAll();
     }
@@ -147,19 +193,22 @@ final class Handlers {
     }
 
     private void cancel(long connectionId, long correlationId) {
-        Envelope waiting = shared.reads.remove(connectionId, correlationId);
-        if (waiting == null) {
-            waiting = shared.held.remove(connectionId, correlationId);
+        Envelope found = shared.reads.remove(connectionId, correlationId);
+        if (found == null) {
+            found = shared.held.remove(connectionId, correlationId);
         }
-        if (waiting == null) {
-            waiting = shared.heldChanges.remove(connectionId, correlationId);
+        if (found == null) {
+            found = shared.heldChanges.remove(connectionId, correlationId);
         }
-        if (waiting == null) {
-            waiting = shared.fairShare.remove(connectionId, correlationId);
+        if (found == null) {
+            found = shared.fairShare.remove(connectionId, correlationId);
         }
-        if (waiting != null) {
-            responder.fail(waiting, ApiError.CANCELLED);
+        if (found != null) {
+            responder.fail(found, ApiError.CANCELLED);
         } else if (!hashes.cancel(connectionId, correlationId)) {
+            waiting.removeIf(
+                    request -> request.is(connectionId, correlationId),
+                    request -> responder.fail(request, ApiError.CANCELLED));
             scans.cancel(connectionId, correlationId);
             shared.longReplies.cancel(connectionId, correlationId);
         }

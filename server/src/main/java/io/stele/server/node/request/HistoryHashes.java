@@ -4,7 +4,6 @@ import io.stele.machine.kv.HistoryHash;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
-import io.stele.transport.Limit;
 import io.stele.transport.codec.HashKvReplyEncoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -39,6 +38,10 @@ final class HistoryHashes {
         this.responder = responder;
     }
 
+    boolean hasCapacity() {
+        return asked.size() < HASHES_MAX;
+    }
+
     void start(long connectionId, DirectBuffer frame, int offset) {
         request.wrapAndApplyHeader(frame, offset, requestHeader);
         long correlationId = request.correlationId();
@@ -51,9 +54,6 @@ final class HistoryHashes {
             error = ApiError.COMPACTED;
         } else if (wanted > newest) {
             error = ApiError.FUTURE_REVISION;
-        } else if (asked.size() >= HASHES_MAX) {
-            responder.limits().onReached(Limit.HASHES);
-            error = ApiError.TOO_MANY_REQUESTS;
         }
         if (error != null) {
             responder.sendError(connectionId, correlationId, error);

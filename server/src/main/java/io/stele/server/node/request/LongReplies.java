@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
-import io.stele.machine.kv.MeasuredRead;
+import io.stele.machine.Reads;
+import io.stele.machine.kv.CutValues;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.record.MachineLimits;
@@ -10,9 +11,13 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.request.LongReply.Kind;
+import io.stele.server.node.request.LongReply.State;
+import io.stele.server.node.request.WaitingReads.Need;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.Limit;
+import io.stele.transport.ReaderTimeouts;
 import io.stele.transport.ReplyLengths;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.MemoryAccount;
@@ -23,9 +28,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -41,16 +47,20 @@ import org.agrona.concurrent.UnsafeBuffer;
  * expanded from the history. A leader sends the outline to the follower that forwarded the request, so a slow client
  * holds back nothing on other members.
  *
- * <p>An open reply delays the removal of the compacted versions that it reads. It is aborted when its client has read
- * nothing for {@link #STALL_NS}, or for {@link #BLOCKING_NS} if the disk is full or another reply needs its place.
+ * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to {@link SpaceClaims}
+ * and to {@link WaitingReads}, after the {@link ReaderTimeouts}.
  */
 final class LongReplies {
     static final int SLICE_BYTES = MachineLimits.SLICE_LENGTH;
-    static final long STALL_NS = TimeUnit.MINUTES.toNanos(10);
-    static final long BLOCKING_NS = TimeUnit.SECONDS.toNanos(10);
-    static final long BLOCKING_STREAM_NS = TimeUnit.MINUTES.toNanos(1);
-    static final int OPEN_MAX = 1024;
-    static final int OUTLINES_LENGTH_MAX = 32 * 1024 * 1024;
+
+    /** Heap bytes of the open replies. Reads wait from half of it on, because the reply to a write cannot. */
+    private static final int HEAP_BYTES_MAX = 64 * 1024 * 1024;
+
+    /** A reply up to this length never waits for memory, and no slice for a native client is shorter. */
+    private static final int SHORT_LENGTH_MAX = 16 * 1024;
+
+    /** Of a longer time between two checks, the rest is a pause of this member and not the client's fault. */
+    private static final long CHECK_GAP_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** A connection with more than this unsent gets no further slice. */
     private static final long QUEUED_BYTES_MAX = 1024 * 1024;
@@ -87,6 +97,9 @@ final class LongReplies {
     private final NanoClock clock;
     private final CycleQuota quota;
     private final MemoryAccount sortedRows;
+    private final MemoryAccount unreadResponses;
+    private final MemoryAccount heap = new MemoryAccount(HEAP_BYTES_MAX);
+    private final WaitingReads waiting;
     private final Long2ObjectHashMap<Turn> byConnection = new Long2ObjectHashMap<>();
 
     /** In round-robin order; one that is served goes to the back. */
@@ -94,7 +107,7 @@ final class LongReplies {
 
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
     private int openCount;
-    private int outlinesLength;
+    private long checkedNs;
 
     LongReplies(StateView state, PeerConnections connections, Responder responder, CycleTime time, Rests rests) {
         this.state = state;
@@ -104,21 +117,124 @@ final class LongReplies {
         clock = time.source();
         quota = time.quota();
         sortedRows = connections.memory().account(MemoryBudget.Use.SORTED_ROWS);
+        unreadResponses = connections.memory().account(MemoryBudget.Use.UNREAD_RESPONSES);
+        waiting = new WaitingReads(responder);
+        checkedNs = time.nanoTime();
     }
 
-    /** Whether a connection has room for a slice. If not, the node is woken when it has. */
+    WaitingReads waiting() {
+        return waiting;
+    }
+
+    /** Whether a connection has room for a new read. If not, the node is woken when it has. */
     boolean hasCapacity(long connectionId) {
-        long share = ALL_QUEUED_BYTES / Math.max(1, byConnection.size());
-        return responder.hasCapacity(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
+        return responder.hasCapacity(connectionId, Math.max(SLICE_BYTES, queueShare()));
+    }
+
+    private long queueShare() {
+        return Math.max(
+                SHORT_LENGTH_MAX, Math.min(ALL_QUEUED_BYTES / Math.max(1, byConnection.size()), QUEUED_BYTES_MAX));
+    }
+
+    private int sliceBytes(long connectionId, ReplyPace pace) {
+        if (pace != null) {
+            return Math.min(SLICE_BYTES, pace.frameLength());
+        }
+        return queueShare() < SLICE_BYTES && isSocket(connectionId) ? (int) queueShare() : SLICE_BYTES;
+    }
+
+    private boolean isSocket(long connectionId) {
+        return !PeerConnections.isPeer(connectionId) && !responder.isLocal(connectionId);
+    }
+
+    private boolean awaitsLinkMemory(long connectionId) {
+        return isSocket(connectionId) && !connections.hasMemoryForLongReply();
+    }
+
+    boolean hasHeapForRead() {
+        return heap.bytes() < HEAP_BYTES_MAX / 2;
+    }
+
+    boolean hasLinkMemory() {
+        return connections.hasMemoryForLongReply();
+    }
+
+    /** A sort that has found no memory tries again when no other is collecting rows, so that one of them finishes. */
+    boolean maySortAgain() {
+        return sortedRows.bytes() < sortedRows.shareBytes()
+                && turns.stream()
+                        .flatMap(turn -> turn.replies.stream())
+                        .noneMatch(reply -> reply.sortedBytes > 0 && reply.state() == State.PREPARING);
+    }
+
+    /** Answers a read or sends its first slice. If it turns out to need memory that others hold, it waits. */
+    void read(Envelope request, long nowNs) {
+        ReplyPace pace = paceOf(request);
+        Reads reads = state.machine().reads();
+        ReplyEncoder slice = responder.beginReply();
+        SlicedRead rest = reads.read(
+                request.principal(),
+                request.buffer(),
+                request.offset(),
+                request.length(),
+                sliceBytes(request.connectionId(), pace),
+                slice);
+        boolean isLong = rest != null || slice.isCut() || mustCut(pace);
+        Need need = needOf(request, isLong);
+        if (need != null) {
+            CloseHelper.close(rest);
+            waiting.add(request, need, nowNs);
+        } else if (!isLong || slice.isCut()) {
+            complete(request, false, nowNs);
+        } else {
+            LongReply reply = new LongReply(
+                    Kind.READ,
+                    Recipient.of(request, pace),
+                    request.retain(),
+                    rest == null ? reads.holdFinished() : rest,
+                    request.footprint());
+            reply.sortedBytes = countSortedRows();
+            open(reply, nowNs);
+            onSlice(reply, rest != null);
+        }
+    }
+
+    /** What the read whose first slice is in the responder's encoder has to wait for, or null. */
+    private Need needOf(Envelope request, boolean isLong) {
+        if (state.machine().reads().takeSortRefusal() && sortedRows.bytes() > 0) {
+            return Need.SORTED_ROWS;
+        }
+        if (isLong && (!hasHeapForRead() || waiting.isAheadOf(request, Need.HEAP))) {
+            return Need.HEAP;
+        }
+        return responder.reply().length() > SHORT_LENGTH_MAX && awaitsLinkMemory(request.connectionId())
+                ? Need.UNSENT_REPLIES
+                : null;
+    }
+
+    private ReplyPace paceOf(Envelope request) {
+        return connections.pace(request.connectionId(), request.correlationId());
+    }
+
+    private boolean mustCut(ReplyPace pace) {
+        return pace != null && pace.takesCutFrames() && responder.reply().hasValuesBeyond(pace.frameLength());
+    }
+
+    /** Whether a reply that has been built should not stay in memory until its client reads it. */
+    private boolean lacksMemory(Envelope request, int length) {
+        if (length > QUEUED_REPLY_LENGTH_MAX && responder.isBackPressured(request.connectionId())) {
+            return true;
+        }
+        return length > SHORT_LENGTH_MAX
+                && hasHeapForRead()
+                && (awaitsLinkMemory(request.connectionId())
+                        || (unreadResponses.bytes() >= unreadResponses.shareBytes() && paceOf(request) != null));
     }
 
     /** Sends the reply in the responder's encoder, which the state machine may have cut. */
     void complete(Envelope request, boolean isApplied, long nowNs) {
         ReplyEncoder reply = responder.reply();
-        if (!reply.isCut()
-                && !(reply.length() > QUEUED_REPLY_LENGTH_MAX
-                        && reply.hasOutline()
-                        && responder.isBackPressured(request.connectionId()))) {
+        if (!reply.isCut() && !(reply.hasOutline() && lacksMemory(request, reply.length()))) {
             responder.complete(request);
             return;
         }
@@ -142,85 +258,83 @@ final class LongReplies {
             responder.fail(request, ApiError.TIMEOUT_LEADER_LOST);
             return;
         }
-        LongReply reply = of(request, read);
-        reply.isApplied = isApplied;
-        reply.outlineLength = outline.capacity();
+        LongReply reply = new LongReply(
+                isApplied ? Kind.WRITE : Kind.OUTLINED_READ,
+                Recipient.of(request, paceOf(request)),
+                request.keepHead(),
+                read,
+                outline.capacity());
         request.enter(Stage.SEND, nowNs);
         FairShare.settle(request); // it waits for its client
-        open(reply, nowNs);
-    }
-
-    /** Takes over a read whose first slice, which may be empty, is in the responder's encoder. */
-    void continueRead(Envelope request, SlicedRead read, long nowNs) {
-        LongReply reply = of(request, read);
-        if (open(reply, nowNs)) {
-            onSlice(reply, true);
+        boolean fits = !heap.isFull();
+        Turn turn = open(reply, nowNs);
+        if (!fits) {
+            abort(turn, reply, Limit.LONG_RESPONSES, Limit.LONG_RESPONSES.description());
         }
     }
 
-    /** Sends a reply whose request has been completed already. */
-    void stream(long connectionId, long correlationId, SlicedRead read, long nowNs) {
-        open(
-                new LongReply(connectionId, correlationId, null, read, connections.pace(connectionId, correlationId)),
-                nowNs);
+    /** Sends a snapshot. The caller completes its request. */
+    void stream(Envelope request, SlicedRead snapshot, long nowNs) {
+        open(new LongReply(Kind.SNAPSHOT, Recipient.of(request, paceOf(request)), null, snapshot, 0), nowNs);
     }
 
-    private LongReply of(Envelope request, SlicedRead read) {
-        ReplyPace pace = connections.pace(request.connectionId(), request.correlationId());
-        return new LongReply(request.connectionId(), request.correlationId(), request, read, pace);
-    }
-
-    private boolean open(LongReply reply, long nowNs) {
-        while (openCount >= OPEN_MAX || outlinesLength + reply.outlineLength > OUTLINES_LENGTH_MAX) {
-            if (!abortStalled(any -> true, BLOCKING_NS, nowNs)) {
-                reply.close();
-                refuse(reply);
-                return false;
-            }
-        }
-        Turn turn = reply.pace == null ? byConnection.get(reply.connectionId) : null;
+    private Turn open(LongReply reply, long nowNs) {
+        Turn turn = reply.recipient.hasOwnPace() ? null : byConnection.get(reply.recipient.connectionId());
         if (turn == null) {
             turn = new Turn();
             turn.servedNs = nowNs;
             turns.add(turn);
-            if (reply.pace == null) {
-                byConnection.put(reply.connectionId, turn);
+            if (!reply.recipient.hasOwnPace()) {
+                byConnection.put(reply.recipient.connectionId(), turn);
             }
         }
         turn.replies.add(reply);
         openCount++;
-        outlinesLength += reply.outlineLength;
-        return true;
+        heap.add(reply.footprint);
+        return turn;
     }
 
-    private void refuse(LongReply reply) {
-        if (reply.request == null || reply.isApplied) {
-            responder.limits().onReached(Limit.LONG_RESPONSES);
-            fail(reply, ApiError.TOO_MANY_REQUESTS, Limit.LONG_RESPONSES.description());
-        } else {
-            responder.refuse(reply.request, Limit.LONG_RESPONSES);
+    /** Ends the replies that have kept others from what they need for too long. Call it at every tick. */
+    void giveWay(SpaceClaims claims, long nowNs) {
+        long elapsedNs = Math.min(nowNs - checkedNs, CHECK_GAP_NS_MAX);
+        checkedNs = nowNs;
+        if (openCount == 0 || (waiting.isEmpty() && !heap.isFull() && !claims.isAnyOpen())) {
+            return;
         }
-    }
-
-    /** Makes room for another {@link #stream} by aborting one whose client has read nothing for a minute, if any. */
-    boolean abortStalledStream(long nowNs) {
-        return abortStalled(reply -> reply.request == null, BLOCKING_STREAM_NS, nowNs);
-    }
-
-    /** Aborts the candidate whose client has stalled longest, if that is at least {@code stalledNs}. */
-    private boolean abortStalled(Predicate<LongReply> isCandidate, long stalledNs, long nowNs) {
-        Turn oldest = null;
-        for (Turn turn : turns) {
-            if (nowNs - turn.servedNs >= stalledNs
-                    && (oldest == null || turn.servedNs - oldest.servedNs < 0)
-                    && isCandidate.test(turn.replies.peek())) {
-                oldest = turn;
+        MutableInteger wantedCount = new MutableInteger(waiting.count());
+        forEach((turn, reply) -> {
+            if (hasRoom(reply) && !mustWait(reply, nowNs)) {
+                return;
             }
-        }
-        if (oldest != null) {
-            abort(oldest, oldest.replies.peek(), Limit.BLOCKING_READER);
-        }
-        return oldest != null;
+            String claim = claims.on(reply.read());
+            reply.blockedNs += claim == null ? 0 : elapsedNs;
+            boolean isStalled = nowNs - turn.servedNs >= ReaderTimeouts.BLOCKING_NS;
+            if (claim != null && (isStalled || reply.blockedNs >= ReaderTimeouts.BLOCKING_NS)) {
+                abort(turn, reply, Limit.BLOCKING_READER, claim);
+            } else if (isStalled
+                    && (heap.isFull() || (keepsReadsWaiting(reply) && wantedCount.getAndDecrement() > 0))) {
+                abort(turn, reply, Limit.BLOCKING_READER, "other reads wait for its memory");
+            }
+        });
+    }
+
+    private boolean keepsReadsWaiting(LongReply reply) {
+        return waiting.has(Need.HEAP)
+                || (reply.sortedBytes > 0 && waiting.has(Need.SORTED_ROWS))
+                || (reply.kind == Kind.SNAPSHOT && waiting.has(Need.SNAPSHOT));
+    }
+
+    /** Whether its client has taken enough for another slice. */
+    private boolean hasRoom(LongReply reply) {
+        return reply.isAllowed()
+                && responder.hasCapacity(
+                        reply.recipient.connectionId(), reply.recipient.hasOwnPace() ? QUEUED_BYTES_MAX : queueShare());
+    }
+
+    /** Whether it has to wait although its client has room. */
+    private boolean mustWait(LongReply reply, long nowNs) {
+        return (reply.kind != Kind.SNAPSHOT && rests.mustRest(reply.request(), nowNs))
+                || awaitsLinkMemory(reply.recipient.connectionId());
     }
 
     /** Gives each client that has room a slice, as far as the cycle's time allows. */
@@ -246,46 +360,53 @@ final class LongReplies {
     private int takeTurn(long nowNs) {
         Turn turn = turns.poll();
         LongReply first = turn.replies.peek();
-        if (!first.isCancelled() && first.request != null && rests.mustRest(first.request, nowNs)) {
-            resting.add(turn);
-            return 0;
-        }
         turns.add(turn);
-        if (first.isCancelled()) {
+        if (first.recipient.hasCancelled()) {
             end(turn, first, ApiError.CANCELLED);
             return 1;
         }
-        if (!first.isAllowed() || !hasCapacity(first.connectionId)) {
-            long stalledNs = nowNs - turn.servedNs;
-            if (stalledNs < (state.isDiskFull() ? BLOCKING_NS : STALL_NS)) {
+        if (!hasRoom(first)) {
+            if (nowNs - turn.servedNs < ReaderTimeouts.STALLED_NS) {
                 return 0;
             }
-            abort(turn, first, stalledNs < STALL_NS ? Limit.BLOCKING_READER : Limit.STALLED_READER);
+            abort(turn, first, Limit.STALLED_READER, Limit.STALLED_READER.description());
             return 1;
         }
         turn.servedNs = nowNs;
+        if (mustWait(first, nowNs)) {
+            resting.add(turns.pollLast());
+            return 0;
+        }
         for (int i = turn.replies.size(); i > 0; i--) {
             LongReply reply = turn.replies.poll();
             turn.replies.add(reply);
             if (!reply.fetch.isWaiting()) {
-                return sendSlice(turn, reply);
+                return sendSlice(turn, reply, nowNs);
             }
         }
         return 0;
     }
 
-    private int sendSlice(Turn turn, LongReply reply) {
-        if (!reply.read.fetch(reply.fetch, SLICE_BYTES)) {
+    private int sendSlice(Turn turn, LongReply reply, long nowNs) {
+        int bytes = sliceBytes(reply.recipient.connectionId(), reply.recipient.pace());
+        if (!reply.source().fetch(reply.fetch, bytes)) {
             return reply.fetch.isWaiting() ? 1 : 0; // a probe that has missed took time too
         }
-        boolean hasMore = reply.read.next(responder.beginReply(), SLICE_BYTES);
+        boolean hasMore = reply.source().next(responder.beginReply(), bytes) || reply.continuesAfterValues();
         long grownBytes = countSortedRows();
-        if (state.machine().reads().takeSortRefusal()) {
-            responder.limits().onReached(Limit.SORTED_KEYS);
-        }
-        if (hasMore && grownBytes > 0 && sortedRows.isOverdrawn()) {
-            abort(turn, reply, Limit.MEMORY);
+        reply.sortedBytes += grownBytes;
+        boolean isSortRefused = state.machine().reads().takeSortRefusal();
+        boolean isOverdrawn = hasMore && grownBytes > 0 && sortedRows.isOverdrawn();
+        if ((isSortRefused || isOverdrawn) && reply.kind == Kind.READ && sortedRows.bytes() > reply.sortedBytes) {
+            assert reply.state() == State.PREPARING : "rows are collected before the first is sent";
+            remove(turn, reply);
+            waiting.add(reply.request(), Need.SORTED_ROWS, nowNs);
+        } else if (isOverdrawn) {
+            abort(turn, reply, Limit.MEMORY, Limit.MEMORY.description());
         } else if (!onSlice(reply, hasMore)) {
+            if (isSortRefused) {
+                responder.limits().onReached(Limit.SORTED_KEYS);
+            }
             remove(turn, reply);
         }
         return 1;
@@ -295,39 +416,46 @@ final class LongReplies {
     private boolean onSlice(LongReply reply, boolean hasMore) {
         ReplyEncoder slice = responder.reply();
         boolean goesOn = hasMore;
-        if (hasMore && !reply.hasBegun && reply.needsLengths()) {
+        CutValues cut = null;
+        if (hasMore && reply.state() == State.PREPARING && reply.recipient.needsLengths()) {
             goesOn = announce(reply, slice);
-        } else if (reply.hasBegun && reply.pace != null) {
-            reply.pace.onSent(slice.length());
+        } else if (mustCut(reply.recipient.pace())) {
+            cut = state.machine()
+                    .reads()
+                    .cutValues(slice, reply.recipient.pace().frameLength());
+            goesOn = true;
         }
-        reply.hasBegun |= slice.length() > 0;
-        if (reply.request == null) {
+        if (slice.length() > 0) {
+            reply.onFrame(slice.length(), cut);
+        }
+        if (reply.kind == Kind.SNAPSHOT) {
             if (slice.length() > 0) {
-                responder.send(reply.connectionId, slice.buffer(), 0, slice.length());
+                responder.send(reply.recipient.connectionId(), slice.buffer(), 0, slice.length());
             }
         } else if (goesOn) {
-            responder.sendPart(reply.request);
+            responder.sendPart(reply.request());
         } else {
-            responder.complete(reply.request);
+            responder.complete(reply.request());
         }
         return goesOn;
     }
 
     /** Replaces a slice by what must precede the first item. Returns false if that is an error. */
     private boolean announce(LongReply reply, ReplyEncoder slice) {
-        ReplyLengths lengths = reply.read.lengths();
+        ReplyLengths lengths = reply.read().lengths();
         if (lengths == null) {
             if (slice.length() > 0) { // only now is it certain that the reply takes several frames
                 slice.reset();
-                reply.read = new MeasuredRead(reply.read);
+                reply.measure();
             }
-        } else if (reply.pace != null) {
-            reply.pace.announce(lengths);
-            slice.continuation(reply.correlationId, true);
+        } else if (reply.recipient.hasOwnPace()) {
+            reply.recipient.pace().announce(lengths);
+            slice.continuation(reply.recipient.correlationId(), true);
         } else if (lengths.nativeLength() > OLD_FOLLOWER_LENGTH_MAX) {
             responder.limits().onReached(Limit.OLD_FOLLOWER);
             String text = "stele: the reply is too long: " + Limit.OLD_FOLLOWER.description();
-            slice.exhausted(text, reply.correlationId, state.machine().revision());
+            slice.exhausted(
+                    text, reply.recipient.correlationId(), state.machine().revision());
             return false;
         }
         return true;
@@ -342,10 +470,15 @@ final class LongReplies {
         return grownBytes;
     }
 
-    private void abort(Turn turn, LongReply reply, Limit limit) {
-        responder.limits().onReached(limit);
+    private void abort(Turn turn, LongReply reply, Limit limit, String cause) {
+        String client = reply.recipient.describe();
+        responder.limits().onReached(limit, cause.equals(limit.description()) ? client : cause + "; " + client);
+        // etcd ends a RangeStream in this way when its revision is compacted, and Kubernetes then lists again.
+        boolean isCompactedStream = reply.recipient.hasOwnPace()
+                && !reply.recipient.needsLengths()
+                && reply.read().heldRevision() < state.machine().compactRevision();
         remove(turn, reply);
-        fail(reply, ApiError.RESPONSE_ABORTED, limit.description());
+        fail(reply, isCompactedStream ? ApiError.COMPACTED : ApiError.RESPONSE_ABORTED, cause);
     }
 
     private void end(Turn turn, LongReply reply, ApiError error) {
@@ -355,12 +488,16 @@ final class LongReplies {
 
     /** Leaves the responder's encoder alone. {@code cause} is the detail of an aborted response. */
     private void fail(LongReply reply, ApiError error, String cause) {
-        if (reply.isApplied || error == ApiError.RESPONSE_ABORTED) {
-            responder.abort(reply.request, reply.connectionId, reply.correlationId, cause);
-        } else if (reply.request == null) {
-            responder.sendError(reply.connectionId, reply.correlationId, error);
+        if (reply.kind == Kind.WRITE || error == ApiError.RESPONSE_ABORTED) {
+            responder.abort(
+                    reply.kind == Kind.SNAPSHOT ? null : reply.request(),
+                    reply.recipient.connectionId(),
+                    reply.recipient.correlationId(),
+                    cause);
+        } else if (reply.kind == Kind.SNAPSHOT) {
+            responder.sendError(reply.recipient.connectionId(), reply.recipient.correlationId(), error);
         } else {
-            responder.fail(reply.request, error);
+            responder.fail(reply.request(), error);
         }
     }
 
@@ -369,11 +506,11 @@ final class LongReplies {
         reply.close();
         countSortedRows();
         openCount--;
-        outlinesLength -= reply.outlineLength;
+        heap.add(-reply.footprint);
         if (turn.replies.isEmpty()) {
             turns.removeLastOccurrence(turn);
-            if (reply.pace == null) {
-                byConnection.remove(reply.connectionId);
+            if (!reply.recipient.hasOwnPace()) {
+                byConnection.remove(reply.recipient.connectionId());
             }
         }
     }
@@ -382,7 +519,7 @@ final class LongReplies {
     void cancel(long connectionId, long correlationId) {
         Turn turn = byConnection.get(connectionId);
         for (LongReply reply : turn == null ? List.<LongReply>of() : turn.replies) {
-            if (reply.correlationId == correlationId) {
+            if (reply.recipient.correlationId() == correlationId) {
                 end(turn, reply, ApiError.CANCELLED);
                 return;
             }
@@ -392,10 +529,11 @@ final class LongReplies {
     void onDisconnected(long connectionId) {
         if (byConnection.containsKey(connectionId) || (openCount > 0 && responder.isLocal(connectionId))) {
             forEach((turn, reply) -> {
-                if (reply.connectionId == connectionId) {
+                if (reply.recipient.connectionId() == connectionId) {
                     remove(turn, reply);
-                    if (reply.request != null) {
-                        responder.release(reply.request, reply.isApplied ? ErrorCode.OK : ErrorCode.CANCELLED);
+                    if (reply.kind != Kind.SNAPSHOT) {
+                        responder.release(
+                                reply.request(), reply.kind == Kind.WRITE ? ErrorCode.OK : ErrorCode.CANCELLED);
                     }
                 }
             });

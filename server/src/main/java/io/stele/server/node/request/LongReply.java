@@ -1,59 +1,123 @@
 package io.stele.server.node.request;
 
+import io.stele.machine.kv.CutValues;
+import io.stele.machine.kv.MeasuredRead;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.server.node.envelope.Envelope;
-import io.stele.server.node.envelope.PeerConnections;
 import io.stele.storage.page.io.Fetch;
-import io.stele.transport.client.ReplyPace;
 
 /** One reply that is being sent in slices. */
 final class LongReply {
-    final long connectionId;
-    final long correlationId;
+    /** Approximate heap bytes of a reply with its scan, without its request. */
+    static final int FOOTPRINT_BYTES = 3 * 1024;
 
-    /** Null for a snapshot, whose envelope was completed when it began. */
-    final Envelope request;
+    /** What it answers, which decides how it can fail. */
+    enum Kind {
+        /** A read whose request is kept, so that it can begin again while nothing has been sent. */
+        READ,
+        /** A read of which only the outline is left. */
+        OUTLINED_READ,
+        /** A request that went through the log, so that no error may say that it had no effect. */
+        WRITE,
+        /** A snapshot. Its envelope was completed when it began. */
+        SNAPSHOT
+    }
 
+    /** PREPARING → SENDING ⇄ SENDING_VALUES, and from each of them to CLOSED. */
+    enum State {
+        /** Searches, sorts or measures. The client has got nothing, and its flow control does not apply. */
+        PREPARING,
+        /** Sends a slice whenever the client has room. */
+        SENDING,
+        /** Sends the values that were cut from the last slice, a piece whenever the client has room. */
+        SENDING_VALUES,
+        CLOSED
+    }
+
+    final Kind kind;
+    final Recipient recipient;
     final Fetch fetch;
+    final int footprint;
 
-    /** Null if only the connection's queue paces the reply. */
-    final ReplyPace pace;
+    /** The memory of the rows that it has collected to sort them. */
+    long sortedBytes;
 
-    /** Whether the request went through the log, so that no error may say that it had no effect. */
-    boolean isApplied;
+    /** How long it has waited for its client while its space was claimed. */
+    long blockedNs;
 
-    /** The heap bytes of its outline, if it has one. */
-    int outlineLength;
+    private final Envelope request;
+    private State state = State.PREPARING;
+    private SlicedRead read;
+    private CutValues values;
 
-    SlicedRead read;
-
-    /** Whether a frame has been sent. */
-    boolean hasBegun;
-
-    LongReply(long connectionId, long correlationId, Envelope request, SlicedRead read, ReplyPace pace) {
-        this.connectionId = connectionId;
-        this.correlationId = correlationId;
-        this.request = request == null ? null : request.keepHead();
+    /** {@code keptLength}: the heap bytes of its request or its outline. */
+    LongReply(Kind kind, Recipient recipient, Envelope request, SlicedRead read, int keptLength) {
+        this.kind = kind;
+        this.recipient = recipient;
+        this.request = request;
         this.read = read;
-        this.pace = pace;
-        fetch = request == null ? new Fetch() : Fetch.ofClient(request.caller().address(), () -> {});
+        footprint = FOOTPRINT_BYTES + keptLength;
+        fetch = Fetch.ofClient(recipient.address(), () -> {});
     }
 
-    /** Whether its length must be known before its first item is sent. */
-    boolean needsLengths() {
-        return pace == null ? PeerConnections.isPeer(connectionId) : pace.wantsLengths();
+    Envelope request() {
+        assert kind != Kind.SNAPSHOT : "a snapshot outlives its envelope";
+        return request;
     }
 
-    boolean isCancelled() {
-        return pace != null && pace.isCancelled();
+    State state() {
+        return state;
+    }
+
+    /** The read that holds its history or its pages. */
+    SlicedRead read() {
+        return read;
+    }
+
+    /** Where its next frame comes from. */
+    SlicedRead source() {
+        return switch (state) {
+            case PREPARING, SENDING -> read;
+            case SENDING_VALUES -> values;
+            case CLOSED -> throw new IllegalStateException("the reply is closed");
+        };
     }
 
     /** Whether its own flow control lets it continue. */
     boolean isAllowed() {
-        return pace == null || !hasBegun || pace.isOpen();
+        return state == State.PREPARING
+                || !recipient.hasOwnPace()
+                || recipient.pace().isOpen();
+    }
+
+    /** Starts again, with a pass that only measures. */
+    void measure() {
+        assert state == State.PREPARING;
+        read = new MeasuredRead(read);
+    }
+
+    /** A frame is about to be sent. {@code cut}: the values that were cut from it, or null. */
+    void onFrame(int length, CutValues cut) {
+        if (state != State.PREPARING && recipient.hasOwnPace()) {
+            recipient.pace().onSent(length);
+        }
+        if (cut != null) {
+            assert state != State.SENDING_VALUES;
+            values = cut;
+            state = State.SENDING_VALUES;
+        } else if (state != State.SENDING_VALUES || values.isDone()) {
+            state = State.SENDING;
+        }
+    }
+
+    /** Whether slices follow the values that it is sending. */
+    boolean continuesAfterValues() {
+        return state == State.SENDING_VALUES && !values.endsReply();
     }
 
     void close() {
+        assert state != State.CLOSED;
+        state = State.CLOSED;
         fetch.cancel();
         read.close();
     }

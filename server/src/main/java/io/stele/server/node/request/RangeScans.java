@@ -1,6 +1,5 @@
 package io.stele.server.node.request;
 
-import io.stele.machine.kv.SlicedRead;
 import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.envelope.Envelope;
@@ -74,6 +73,15 @@ final class RangeScans {
         }
     }
 
+    /** Begins a read that has had its turn here, and has then been among the {@link WaitingReads}. */
+    void restart(Envelope request, long nowNs) {
+        if (hasCapacity(request.connectionId())) {
+            begin(request, null, nowNs);
+        } else {
+            defer(request, Stage.SEND, nowNs);
+        }
+    }
+
     private boolean isOverForNewReads(long nowNs) {
         if (cycleNs == nowNs) {
             return isOver(beganInCycleNs);
@@ -101,20 +109,7 @@ final class RangeScans {
         if (state.machine().isCold() && !fetchOrPark(parked == null ? cold.open(request) : parked)) {
             return;
         }
-        SlicedRead scan = state.machine()
-                .reads()
-                .read(
-                        request.principal(),
-                        request.buffer(),
-                        request.offset(),
-                        request.length(),
-                        SLICE_BYTES,
-                        responder.beginReply());
-        if (scan == null) {
-            longReplies.complete(request, false, nowNs);
-        } else {
-            longReplies.continueRead(request, scan, nowNs);
-        }
+        longReplies.read(request, nowNs);
     }
 
     /** True if the read's blocks are cached. Otherwise it has been parked or refused. */

@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.Proposer;
+import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
@@ -68,7 +69,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
     private final Consumer<Envelope> sendBack;
+    private final LongReplies longReplies;
     private final DelayedReplies delayed;
+    private final SpaceClaims spaceClaims;
     private final Completions completions;
     private final MemberRequests members;
     private final LeaseKeeper leaseKeeper;
@@ -114,8 +117,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
         proposals = new Proposals(state, pending, held, responder, config, log);
-        LongReplies longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
+        longReplies = new LongReplies(state, connections, responder, time, fairShare::mustRest);
         delayed = new DelayedReplies(state, responder, longReplies);
+        spaceClaims = new SpaceClaims(state, proposals.quota(), delayed);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::onArrival, connections, delayed, held);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
@@ -150,6 +154,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Takes over an envelope. A request that had to wait for a leader is submitted, and checked, again. */
     private void submit(Envelope request) {
+        assert request.isOpen() : "a request was submitted after its reply";
+        assert request.availableLength() == request.length() : "only the head of a submitted request is left";
         try {
             ApiError refusal = admission.refusal(request);
             if (refusal != null) {
@@ -208,10 +214,16 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     private void route(Envelope request, long nowNs) {
+        assert request.isOpen() : "a request was routed after its reply";
+        assert request.origin() == Origin.INTERNAL
+                        || request.origin() == Origin.FORWARDED
+                        || request.type().permission() == Permission.PUBLIC
+                        || request.wasAuthorized()
+                : "a client's " + request.type() + " was routed without authorization";
         switch (admission.route(request)) {
             case LOCAL -> {
                 request.enter(Stage.APPLY, nowNs);
-                handlers.execute(request, nowNs);
+                execute(request, nowNs);
             }
             case READ_INDEX -> awaitReadIndex(request, nowNs);
             case LEADER_READ_INDEX -> {
@@ -234,6 +246,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         }
     }
 
+    private int execute(Envelope request, long nowNs) {
+        assert !state.isFenced() || admission.isServedDespiteCorruption(request)
+                : "a fenced member is about to serve " + request.type();
+        return handlers.execute(request, nowNs);
+    }
+
     private void awaitReadIndex(Envelope request, long nowNs) {
         if (request.type() == RequestType.LEASE_KEEP_ALIVE) {
             leases.onKeepAliveArrived(request, nowNs);
@@ -253,6 +271,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     private void forward(Envelope request, long nowNs) {
+        assert !raft.isLeader() : "a leader is about to forward " + request.type();
         if (request.origin() == Origin.FORWARDED) {
             forwarded.sendBack(request);
             return;
@@ -339,6 +358,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Times requests out. Call after {@link #serve}: after a pause, results and deadlines arrive together. */
     public int expire(long nowNs) {
         access.onTick(nowNs);
+        longReplies.giveWay(spaceClaims, nowNs);
         return completions.expire(nowNs)
                 + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
                 + keepAlives.expire(nowNs)
@@ -459,7 +479,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         @Override
         public int serve(Envelope request) {
             try {
-                return access.confirm(request) ? handlers.execute(request, time.nanoTime()) : 1;
+                return access.confirm(request) ? execute(request, time.nanoTime()) : 1;
             } catch (StorageException e) {
                 throw failOnDamage(request, e);
             }

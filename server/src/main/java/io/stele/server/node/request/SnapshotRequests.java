@@ -3,24 +3,23 @@ package io.stele.server.node.request;
 import io.stele.backup.etcd.EtcdExport;
 import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.server.config.SnapshotFormat;
+import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.snapshot.ClientSnapshot;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
-import io.stele.transport.ApiError;
-import io.stele.transport.Limit;
 import org.agrona.collections.MutableInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the snapshots that clients ask for. Each keeps freed space from being reused, so their number is limited. Only
+ * Starts the snapshots that clients ask for. Each has a chunk on the heap, so only some run at a time. Only
  * etcd's API, which reaches the node through the gateway, has a choice of formats.
  */
 final class SnapshotRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRequests.class);
-    private static final int SNAPSHOTS_MAX = 4;
+    private static final int SNAPSHOTS_MAX = 16;
     private static final int WARNINGS_MAX = 20;
 
     private final SnapshotFormat gatewayFormat;
@@ -38,20 +37,19 @@ final class SnapshotRequests {
         this.responder = responder;
     }
 
-    void start(long connectionId, long correlationId, long nowNs) {
-        if (openCount >= SNAPSHOTS_MAX && !longReplies.abortStalledStream(nowNs)) {
-            responder.limits().onReached(Limit.SNAPSHOTS);
-            responder.sendError(connectionId, correlationId, ApiError.TOO_MANY_REQUESTS);
-        } else if (responder.isConnected(connectionId)) {
+    boolean hasCapacity() {
+        return openCount < SNAPSHOTS_MAX;
+    }
+
+    void start(Envelope request, long nowNs) {
+        long connectionId = request.connectionId();
+        if (responder.isConnected(connectionId)) {
             boolean isExport = gatewayFormat == SnapshotFormat.ETCD && responder.isLocal(connectionId);
             SnapshotContent content = isExport ? export() : ClientSnapshot.ownFormat(identity, state);
             openCount++;
             long revision = state.machine().revision();
             longReplies.stream(
-                    connectionId,
-                    correlationId,
-                    new ClientSnapshot(content, revision, correlationId, () -> openCount--),
-                    nowNs);
+                    request, new ClientSnapshot(content, revision, request.correlationId(), () -> openCount--), nowNs);
         }
     }
 

@@ -45,6 +45,11 @@ public final class ClientSnapshot implements SlicedRead {
     }
 
     @Override
+    public boolean pinsPages() {
+        return true;
+    }
+
+    @Override
     public boolean isDone() {
         return content.isDone();
     }

@@ -8,6 +8,7 @@ import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.transport.ReaderTimeouts;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.CancelRequestEncoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
@@ -122,7 +123,7 @@ final class RangeScansTest {
             sendList(i);
         }
         cluster.rounds(50);
-        for (long untilNs = cluster.nowNs + LongReplies.STALL_NS; cluster.nowNs < untilNs; cluster.round()) {
+        for (long untilNs = cluster.nowNs + ReaderTimeouts.STALLED_NS; cluster.nowNs < untilNs; cluster.round()) {
             cluster.nowNs += TimeUnit.MILLISECONDS.toNanos(50);
         }
         cluster.rounds(LISTS);

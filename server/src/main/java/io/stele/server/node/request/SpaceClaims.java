@@ -1,0 +1,23 @@
+package io.stele.server.node.request;
+
+import io.stele.machine.kv.SlicedRead;
+import io.stele.server.node.state.StateView;
+
+/** Decides whether the disk, the quota or a physical compaction needs the space that a read holds. */
+record SpaceClaims(StateView state, QuotaGuard quota, DelayedReplies delayed) {
+    boolean isAnyOpen() {
+        return state.isDiskFull() || quota.needsSweep() || delayed.awaitsSweep();
+    }
+
+    /** The claim, as a cause for the client and the log; null if there is none. */
+    String on(SlicedRead read) {
+        boolean delaysSweep = read.heldRevision() < state.machine().compactRevision();
+        if (state.isDiskFull() && (delaysSweep || (read.pinsPages() && state.arePinnedPagesNeeded()))) {
+            return "the disk is nearly full";
+        }
+        if (delaysSweep && quota.needsSweep()) {
+            return "the quota is reached";
+        }
+        return delaysSweep && delayed.awaitsSweep() ? "a physical compaction waits" : null;
+    }
+}
