@@ -4,9 +4,9 @@ import io.stele.consensus.Proposer;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.StateView;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import java.util.ArrayDeque;
 import java.util.function.LongPredicate;
 
 /**
@@ -17,8 +17,8 @@ import java.util.function.LongPredicate;
  * renews leases, and neither the memory nor the turn of other reads holds a keep-alive up.
  */
 final class KeepAliveQueue implements LinearizableReads.Server {
-    /** Keep-alives that wait for the apply. */
-    private static final int BEHIND_MAX = 16 * 1024;
+    /** Heap bytes of the keep-alives that wait for the apply. */
+    private static final int BEHIND_BYTES_MAX = 8 * 1024 * 1024;
 
     private record Behind(Envelope request, long logIndex, long term) {}
 
@@ -28,7 +28,8 @@ final class KeepAliveQueue implements LinearizableReads.Server {
     private final LeaseEndings endings;
     private final LongPredicate isKnown;
     private final LinearizableReads.Server server;
-    private final ArrayDeque<Behind> behind = new ArrayDeque<>();
+    private final RequestQueue<Behind> behind =
+            new RequestQueue<>(new MemoryAccount(BEHIND_BYTES_MAX), Behind::request);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final LeaseKeepAliveRequestDecoder keepAlive = new LeaseKeepAliveRequestDecoder();
 
@@ -93,9 +94,7 @@ final class KeepAliveQueue implements LinearizableReads.Server {
                 || (isKnown.test(leaseId) && !endings.mayAffect(leaseId, appliedIndex, commitIndex))) {
             return server.serve(request);
         }
-        if (behind.size() < BEHIND_MAX) {
-            behind.add(new Behind(request, commitIndex, raft.term()));
-        } else {
+        if (!behind.offer(new Behind(request, commitIndex, raft.term()))) {
             server.expire(request);
         }
         return 1;
@@ -113,7 +112,7 @@ final class KeepAliveQueue implements LinearizableReads.Server {
 
     int expire(long nowNs) {
         int workCount = unconfirmed.expire(nowNs - Envelope.TIMEOUT_NS, server);
-        for (; !behind.isEmpty() && behind.peek().request.isExpired(nowNs); workCount++) {
+        for (; behind.hasExpired(nowNs); workCount++) {
             server.expire(behind.poll().request);
         }
         return workCount;

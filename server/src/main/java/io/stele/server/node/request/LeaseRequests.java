@@ -10,12 +10,12 @@ import io.stele.server.node.lease.LeaseTimers;
 import io.stele.server.node.lease.LeaseTimers.State;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import io.stele.transport.client.MemoryAccount;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
-import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -29,8 +29,8 @@ import org.agrona.ExpandableArrayBuffer;
  * a keep-alive from before its deadline waits, and one that the leader fails for lack of time still restarts the TTL.
  */
 final class LeaseRequests {
-    /** Keep-alives that wait for a pending expiry or renewal entry. */
-    private static final int WAITING_MAX = 16 * 1024;
+    /** Heap bytes of the keep-alives that wait for a pending expiry or renewal entry. */
+    private static final int WAITING_BYTES_MAX = 8 * 1024 * 1024;
 
     private record Waiting(Envelope request, long leaseId) {}
 
@@ -40,7 +40,8 @@ final class LeaseRequests {
     private final Responder responder;
     private final NodeCounters counters;
     private final Consumer<Envelope> resubmit;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final RequestQueue<Waiting> waiting =
+            new RequestQueue<>(new MemoryAccount(WAITING_BYTES_MAX), Waiting::request);
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -119,7 +120,7 @@ final class LeaseRequests {
             return 0;
         }
         seenOutcomes = keeper.outcomeCount();
-        int count = waiting.size();
+        int count = waiting.count();
         for (int i = 0; i < count; i++) {
             Waiting next = waiting.poll();
             if (keeper.isActive()) {
@@ -134,7 +135,7 @@ final class LeaseRequests {
     /** An entry may stay undecided for long: a leader whose disk hangs may have no successor. */
     int expire(long nowNs) {
         int count = 0;
-        while (!waiting.isEmpty() && waiting.peek().request.isExpired(nowNs)) {
+        while (waiting.hasExpired(nowNs)) {
             responder.fail(waiting.poll().request, ApiError.TIMEOUT);
             count++;
         }
@@ -191,9 +192,7 @@ final class LeaseRequests {
     }
 
     private void await(Envelope request, long leaseId) {
-        if (waiting.size() < WAITING_MAX) {
-            waiting.add(new Waiting(request.retain(), leaseId));
-        } else {
+        if (!waiting.offer(new Waiting(request.retain(), leaseId))) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS);
         }
     }
