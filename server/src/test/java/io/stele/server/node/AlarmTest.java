@@ -19,6 +19,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quotas and operators raise alarms, and all members refuse the same requests until an alarm is disarmed. */
 final class AlarmTest {
@@ -126,6 +128,30 @@ final class AlarmTest {
         member.disk.quota(Long.MAX_VALUE);
         cluster.until("space is available", () -> !member.node.isOutOfSpace());
         assertEquals("", errors(member));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEndAPausedReaderBeforeItFillsTheDisk(boolean isSnapshot) {
+        cluster = new SimCluster(1);
+        cluster.reserveBytes = 4 << 20;
+        cluster.leader().restart();
+        Member member = cluster.leader();
+        String value = "v".repeat(40_000);
+        for (int i = 0; i < 50; i++) {
+            assertEquals("ok", member.putNow("key" + i, value));
+        }
+        member.disk.quota(member.disk.usedBytes() + ((isSnapshot ? 9 : 12) << 20)); // a snapshot holds only 2 MB
+        RequestCodec codec = new RequestCodec();
+        int length = isSnapshot ? codec.snapshot().withId(1) : codec.encode(Request.range("key", "kez"), 1);
+        member.connect().send(codec.buffer(), 0, length);
+
+        for (int i = 0; i < 400; i++) {
+            assertEquals("ok", member.putNow("key" + i % 50, value), "put " + i);
+            member.ask(new Request.Compact(member.machine().revision()));
+            cluster.rounds(50);
+        }
+        assertEquals(0, member.node.nodeAgent().openScanCount());
     }
 
     private String fill(Member member) {

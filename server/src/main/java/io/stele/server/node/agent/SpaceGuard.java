@@ -9,7 +9,7 @@ import io.stele.storage.file.BallastedFileStore;
  * <p>If another process fills the disk between two measurements, the ballast provides space for the writes in flight.
  * The node then rejects writes until it has recreated the ballast.
  *
- * <p>{@link #measure} runs on the space agent's thread; the node thread reads two flags.
+ * <p>{@link #measure} runs on the space agent's thread; the node thread reads its flags.
  */
 public final class SpaceGuard {
     /** Files that give way before any write is refused. */
@@ -24,6 +24,7 @@ public final class SpaceGuard {
     private final SpaceListener listener;
     private final Reclaimable reclaimable;
     private volatile boolean exhausted;
+    private volatile boolean isNearReserve;
     private volatile long freeBytes;
     private volatile long indexBytes;
     private boolean reported;
@@ -59,9 +60,19 @@ public final class SpaceGuard {
         return exhausted || files.isDropped();
     }
 
+    /** Whether the disk is full, or within another reserve of that. */
+    public boolean isLow() {
+        return isExhausted() || isNearReserve;
+    }
+
+    /** Whether releasing this many bytes would help significantly. */
+    public boolean isSignificant(long heldBytes) {
+        return heldBytes > reserveBytes / 4;
+    }
+
     /** Whether the disk is full and releasing {@code heldBytes} would help significantly. */
     public boolean misses(long heldBytes) {
-        return isExhausted() && heldBytes > reserveBytes / 4;
+        return isExhausted() && isSignificant(heldBytes);
     }
 
     /** Measures the free space and recreates the ballast if possible; returns whether the disk-full state changed. */
@@ -75,6 +86,7 @@ public final class SpaceGuard {
         }
         // Hysteresis: free space varies by a WAL segment with each checkpoint.
         exhausted = freeBytes - indexBytes < (exhausted ? reserveBytes + reserveBytes / 2 : reserveBytes);
+        isNearReserve = freeBytes - indexBytes < 2 * reserveBytes;
         boolean now = isExhausted();
         if (now == reported) {
             return false;

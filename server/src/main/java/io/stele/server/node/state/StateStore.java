@@ -106,6 +106,16 @@ public final class StateStore implements StateView, AutoCloseable {
     }
 
     @Override
+    public boolean isDiskLow() {
+        return space.isLow();
+    }
+
+    @Override
+    public boolean areManyPagesPinned() {
+        return space.isSignificant(store.spaceAwaiting());
+    }
+
+    @Override
     public long fileLength() {
         return store.fileLength();
     }

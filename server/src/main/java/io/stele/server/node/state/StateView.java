@@ -22,6 +22,12 @@ public interface StateView {
     /** Whether the disk is full and pinned views keep a significant amount of space from being reused. */
     boolean arePinnedPagesNeeded();
 
+    /** Whether the free disk space is below twice the reserve; any thread. */
+    boolean isDiskLow();
+
+    /** Whether pinned views keep a significant amount of space from being reused. */
+    boolean areManyPagesPinned();
+
     /** Bytes of the page file. */
     long fileLength();
 
