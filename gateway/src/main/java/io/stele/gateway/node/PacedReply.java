@@ -101,6 +101,7 @@ public final class PacedReply implements ReplyHandler {
     /** Sends a read. If there is no memory for its first frame, that is dropped, and the read is repeated. */
     public void read(Kind replyKind, Supplier<RequestWriter> request) {
         read = request;
+        reservation.end(); // an HTTP connection uses one for all its responses
         send(replyKind, request.get());
     }
 

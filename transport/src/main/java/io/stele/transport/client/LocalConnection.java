@@ -145,9 +145,10 @@ public final class LocalConnection implements Recipient {
         }
     }
 
-    /** Whether its queue holds shared bytes while the node waits for their memory. */
+    /** Whether its queue holds bytes while the node waits for their memory. */
     public boolean blocksOthers() {
-        return !tails.isEmpty() && link.sharedPool().isExhausted();
+        return (!tails.isEmpty() && link.sharedPool().isExhausted())
+                || (!received.isEmpty() && link.isLongReplyWaiting());
     }
 
     public boolean isClosed() {

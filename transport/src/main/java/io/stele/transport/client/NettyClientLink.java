@@ -55,6 +55,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** A connection with an empty queue may always queue a reply of this length. */
     private static final int SMALL_REPLY_LENGTH = 4 * 1024;
 
+    /** A connection with more than this unsent does not borrow from the reserve. */
+    private static final int BORROWING_QUEUE_BYTES_MAX = 128 * 1024;
+
     private final ClientLinkContext context;
     private final ConnectionTable table;
     private final Ingress ingress;
@@ -83,6 +86,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private volatile boolean requiresAuthentication;
 
     private volatile boolean isQueueShort;
+    private volatile boolean isLongReplyWaiting;
     private long acceptedBytes;
     private boolean isOwned;
     private boolean isClosed;
@@ -370,6 +374,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return isQueueShort;
     }
 
+    /** Whether {@link #hasMemoryForLongReply} has said no, and still would. Thread-safe. */
+    boolean isLongReplyWaiting() {
+        return isLongReplyWaiting;
+    }
+
     @Override
     public SharedPool sharedPool() {
         return sharedPool;
@@ -425,6 +434,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     public boolean hasMemoryForLongReply() {
         countFreeBytes();
         if (isQueueShort) {
+            isLongReplyWaiting = true;
             isSharedLimitReached.set(true);
             countFreeBytes(); // memory may have been freed before the flag was set
         }
@@ -439,7 +449,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
                     || context.unsent.bytes() == 0
                     || framed <= freeBytes + context.queueBytesMax;
         }
-        return queuedBytes + framed <= Math.min(context.connectionQueueBytesMax, freeBytes);
+        long availableBytes =
+                queuedBytes <= BORROWING_QUEUE_BYTES_MAX ? freeBytes : context.queueBytesMax - context.unsent.bytes();
+        return queuedBytes + framed <= Math.min(context.connectionQueueBytesMax, availableBytes);
     }
 
     /** Brings the account of unsent replies up to date. The result is negative beyond its limit. */
@@ -453,6 +465,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         long freeBytes = (unsent.isOverdrawn() ? unsent.shareBytes() : unsent.limitBytes()) - totalBytes;
         if (isQueueShort != freeBytes < context.queueBytesMax / 2) {
             isQueueShort = freeBytes < context.queueBytesMax / 2;
+            isLongReplyWaiting = false;
         }
         return freeBytes;
     }

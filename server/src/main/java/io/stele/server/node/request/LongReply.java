@@ -9,7 +9,7 @@ import io.stele.storage.page.io.Fetch;
 /** One reply that is being sent in slices. */
 final class LongReply {
     /** Approximate heap bytes of a reply with its scan, without its request. */
-    static final int FOOTPRINT_BYTES = 3 * 1024;
+    static final int FOOTPRINT_BYTES = 5 * 1024;
 
     /** What it answers, which decides how it can fail. */
     enum Kind {
