@@ -36,7 +36,7 @@ public record HostAndPort(String host, int port) {
         return isNumber ? Integer.parseInt(digits) : -1;
     }
 
-    /** Labels of letters, digits, underscores and inner hyphens. A numeric last label means a malformed IP address. */
+    /** Labels of letters, digits, underscores and inner hyphens. Digits alone are a malformed IP address. */
     private static boolean isName(String host) {
         boolean isNumber = true;
         char before = '.';
@@ -46,7 +46,7 @@ public record HostAndPort(String host, int port) {
             if (isInner ? before == '.' || (c == '.' && before == '-') : !isDigit(c) && !isLetter(c)) {
                 return false;
             }
-            isNumber = c == '.' || (isNumber && isDigit(c));
+            isNumber &= c == '.' || isDigit(c);
             before = c;
         }
         return !isNumber && before != '-';

@@ -19,6 +19,8 @@ final class HostAndPortTest {
         "http://_a.b-c.d_e:1/path, _a.b-c.d_e, 1",
         "http://under_score, under_score, -1",
         "http://member.3f2a:1, member.3f2a, 1",
+        "http://shop_etcd.local.:1, shop_etcd.local., 1",
+        "http://shop_etcd.1:1, shop_etcd.1, 1",
     })
     void shouldAcceptValidHostNames(String url, String host, int port) {
         assertEquals(new HostAndPort(host, port), HostAndPort.of(URI.create(url)));

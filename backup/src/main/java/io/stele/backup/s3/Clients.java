@@ -1,6 +1,8 @@
 package io.stele.backup.s3;
 
+import io.stele.transport.HostAndPort;
 import io.stele.transport.Secrets;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -10,6 +12,10 @@ import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -98,9 +104,31 @@ final class Clients {
             Region region = new AwsRegionProviderChain(
                             new SystemSettingsRegionProvider(), new AwsProfileRegionProvider(), () -> Region.US_EAST_1)
                     .getRegion();
-            builder.endpointOverride(location.endpoint()).forcePathStyle(true).region(region);
+            useEndpoint(builder.forcePathStyle(true).region(region), location.endpoint());
         }
         return builder.build();
+    }
+
+    /** The library loses a host name that {@link URI} rejects, so each request gets that name before it is signed. */
+    private static void useEndpoint(S3ClientBuilder builder, URI endpoint) {
+        if (endpoint.getHost() != null) {
+            builder.endpointOverride(endpoint);
+            return;
+        }
+        HostAndPort named = HostAndPort.of(endpoint);
+        ExecutionInterceptor renaming = new ExecutionInterceptor() {
+            @Override
+            public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+                return context.httpRequest().toBuilder()
+                        .host(named.host())
+                        .port(named.port())
+                        .build();
+            }
+        };
+        builder.endpointOverride(URI.create(endpoint.getScheme() + "://host.invalid" + endpoint.getRawPath()))
+                .overrideConfiguration(builder.overrideConfiguration().toBuilder()
+                        .addExecutionInterceptor(renaming)
+                        .build());
     }
 
     /** Exponential backoff with jitter, which is longer after SlowDown. S3 also asks to retry a write conflict. */

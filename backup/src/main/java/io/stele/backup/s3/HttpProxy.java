@@ -3,6 +3,7 @@ package io.stele.backup.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.backup.RefusedException;
+import io.stele.transport.HostAndPort;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;
@@ -16,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -58,8 +60,9 @@ final class HttpProxy extends Authenticator {
     static String variableFor(URI target, Map<String, String> environment) {
         boolean isTls = target.getScheme().equals("https");
         String exceptions = firstSet(environment, List.of("no_proxy", "NO_PROXY"));
-        int port = target.getPort() >= 0 ? target.getPort() : isTls ? HTTPS_PORT : HTTP_PORT;
-        String host = target.getHost().toLowerCase(Locale.ROOT);
+        HostAndPort named = HostAndPort.of(target);
+        int port = named.port() >= 0 ? named.port() : isTls ? HTTPS_PORT : HTTP_PORT;
+        String host = Objects.requireNonNullElse(target.getHost(), named.host()).toLowerCase(Locale.ROOT);
         if (exceptions != null) {
             for (String entry :
                     environment.get(exceptions).toLowerCase(Locale.ROOT).split("[,\\s|]+", -1)) {

@@ -1,5 +1,6 @@
 package io.stele.backup.s3;
 
+import io.stele.transport.HostAndPort;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Matcher;
@@ -39,7 +40,7 @@ public record S3Location(String bucket, String prefix, URI endpoint) {
             throw new IllegalArgumentException(problem + ": " + e.getReason());
         }
         boolean isHttp = "https".equals(uri.getScheme()) || "http".equals(uri.getScheme());
-        if (!isHttp || uri.getHost() == null || uri.getUserInfo() != null || uri.getQuery() != null) {
+        if (!isHttp || HostAndPort.of(uri) == null || uri.getUserInfo() != null || uri.getQuery() != null) {
             throw new IllegalArgumentException(problem);
         }
         return uri;

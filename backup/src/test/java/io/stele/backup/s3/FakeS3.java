@@ -54,6 +54,7 @@ public final class FakeS3 implements AutoCloseable {
 
     final NavigableMap<String, Incomplete> uploads = new ConcurrentSkipListMap<>();
     volatile String proxyLogin;
+    volatile String host;
     volatile int pageLength = 1000;
     final AtomicInteger versionCount = new AtomicInteger();
 
@@ -159,6 +160,7 @@ public final class FakeS3 implements AutoCloseable {
         void serve() throws IOException, InterruptedException {
             String operation = operation();
             requests.add(operation);
+            host = exchange.getRequestHeaders().getFirst("Host");
             proxyLogin = header("Proxy-Authorization");
             Fault fault = faults.containsKey(operation) ? faults.get(operation).poll() : null;
             if (fault == Fault.HANG) {

@@ -62,6 +62,16 @@ class S3SetUpTest {
         assertEquals(variable, HttpProxy.variableFor(target, environment));
     }
 
+    /** The fake acts as the proxy, so the name is never resolved. */
+    @Test
+    void shouldAcceptAHostNameWithAnUnderscore() throws IOException {
+        assertEquals(
+                List.of(),
+                open("http://shop_minio.invalid:9000", Map.of("HTTP_PROXY", s3.endpoint()))
+                        .list(""));
+        assertEquals("shop_minio.invalid:9000", s3.host);
+    }
+
     @Test
     void shouldLogInToAProxy() throws IOException {
         try (FakeS3 proxy = new FakeS3()) {
