@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Access to the whole key space or to a namespace of it. Recipes accept either. */
@@ -43,6 +44,11 @@ public interface ClientView {
      */
     default void beforeClose(Runnable stop, CompletableFuture<?> finished) {
         lease().owner().releases.add(stop, finished);
+    }
+
+    /** Returns the client's {@link ClientContext#requestTimeout}. */
+    default Duration requestTimeout() {
+        return lease().owner().requestTimeout();
     }
 
     /** For recipes: the client's clock, timers and background threads. */

@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.dial.DialerContext;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -305,6 +306,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
     @Override
     public long restoreCount() {
         return history.restoreCount();
+    }
+
+    @Override
+    public Duration requestTimeout() {
+        return Duration.ofNanos(context.requestTimeoutNs);
     }
 
     @Override

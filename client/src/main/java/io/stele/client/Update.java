@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +14,9 @@ import java.util.function.Function;
 /**
  * One atomic read-modify-write: it reads the key, and writes in a transaction that compares its modification revision.
  *
- * <p>It starts over only after a reply has said that the comparison failed. A transaction without a reply ends the
- * update, because no later read can tell its write from another client's write of the same value. The {@link
- * Dispatcher} resends such a transaction only where the server deduplicates it, so a failed comparison is never caused
- * by the update's own write.
+ * <p>It starts over only after a reply has said that the comparison failed. A transaction whose connection breaks is
+ * sent again if the key existed, since at most one copy can find that revision. If that copy's comparison fails, the
+ * outcome stays unknown: no read can tell the first copy's write from another client's write of the same value.
  */
 final class Update<R> {
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -39,6 +39,9 @@ final class Update<R> {
 
     private volatile CompletableFuture<?> request;
     private int conflictCount;
+
+    /** The failure of a transaction that may have been applied, or null. */
+    private volatile UnknownOutcomeException lost;
 
     /** The function receives null if the key does not exist. */
     Update(SteleClient client, KvClient kv, CallOptions options, Bytes key, Function<KeyValue, Change<R>> function) {
@@ -76,7 +79,7 @@ final class Update<R> {
     }
 
     private void read() {
-        send(timed -> timed.get(key), read -> write(read.first()));
+        send(timed -> timed.get(key), read -> write(read.first()), this::fail);
     }
 
     private void write(KeyValue current) {
@@ -89,22 +92,50 @@ final class Update<R> {
                 Compare.modRevision(key, CompareResult.EQUAL, current == null ? 0 : current.modRevision());
         PutOptions sameLease = PutOptions.DEFAULT.withLease(current == null ? 0 : current.lease());
         Op write = change.value == null ? Op.delete(key) : Op.put(key, change.value, sameLease);
-        send(timed -> timed.txn().when(isUnchanged).then(write).commit(), reply -> {
-            if (reply.succeeded()) {
-                succeed(change.result);
-            } else {
-                backOff();
-            }
-        });
+        commit(new Op.Txn(List.of(isUnchanged), List.of(write), List.of()), current != null, change.result);
     }
 
-    private void backOff() {
+    private void commit(Op.Txn txn, boolean isFenced, R value) {
+        long restoreCount = client.restoreCount();
+        Runnable again = () -> send(
+                timed -> timed.get(key),
+                reconnected -> {
+                    if (restoreCount == client.restoreCount()) {
+                        commit(txn, true, value);
+                    } else {
+                        fail(lost);
+                    }
+                },
+                this::fail);
+        send(
+                timed -> timed.commit(txn),
+                reply -> {
+                    if (reply.succeeded()) {
+                        succeed(value);
+                    } else if (lost == null) {
+                        backOff(this::read);
+                    } else {
+                        fail(lost);
+                    }
+                },
+                failure -> {
+                    if (isFenced && failure instanceof UnknownOutcomeException e && e.code() == ErrorCode.UNAVAILABLE) {
+                        lost = e;
+                        backOff(again);
+                    } else {
+                        fail(failure);
+                    }
+                });
+    }
+
+    private void backOff(Runnable next) {
         long delayNs = client.scheduler().random(0, BACKOFF_MIN_NS << Math.min(conflictCount++, BACKOFF_DOUBLINGS_MAX));
-        client.scheduler().after(delayNs, () -> client.callbacks().execute(this::read));
+        client.scheduler().after(delayNs, () -> client.callbacks().execute(next));
     }
 
     /** Makes a request with the time that is left. */
-    private <T> void send(Function<KvClient, CompletableFuture<T>> call, Consumer<T> onReply) {
+    private <T> void send(
+            Function<KvClient, CompletableFuture<T>> call, Consumer<T> onReply, Consumer<Throwable> onFailure) {
         long remainingNs = deadlineNs - client.scheduler().nanoTime();
         if (remainingNs <= 0) {
             timeOut();
@@ -120,7 +151,7 @@ final class Update<R> {
         }
         var unused = sent.thenAccept(onReply).whenComplete((done, failure) -> {
             if (failure != null) {
-                fail(failure.getCause() == null ? failure : failure.getCause());
+                onFailure.accept(failure.getCause() == null ? failure : failure.getCause());
             }
         });
     }
@@ -138,7 +169,8 @@ final class Update<R> {
         result.complete(value);
     }
 
-    private void fail(Throwable cause) {
+    private void fail(Throwable failure) {
+        Throwable cause = lost == null ? failure : lost;
         leaveQueue();
         // That a transaction was applied does not say whether its comparison held.
         result.completeExceptionally(

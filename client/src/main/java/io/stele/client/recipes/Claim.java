@@ -34,6 +34,8 @@ import java.util.concurrent.atomic.AtomicReference;
  *   delete    the key has the claim's create revision    the deletion
  * </pre>
  *
+ * <p>So each write can be sent again when its connection breaks: see {@link FencedWrite}.
+ *
  * <p>A key that belongs on a session's lease, or on none, is moved there by its first update. The own lease is then
  * revoked. A claim watches its key and its lease, and is lost when either goes. Callers hold it through {@link Share}s.
  */
@@ -72,12 +74,13 @@ final class Claim {
     private final AtomicReference<CompletableFuture<?>> lastUpdate = new AtomicReference<>(placed);
 
     private final AtomicBoolean isLeaseRevoked = new AtomicBoolean();
+    private final CompletableFuture<Void> leaseRevoked = new CompletableFuture<>();
 
     // Guarded by this:
     private final Set<Share> shares = new LinkedHashSet<>();
     private CompletableFuture<LeaseSession> grant;
     private CompletableFuture<Boolean> released;
-    private List<Op> finalOps = List.of();
+    private Settlement settlement;
     private boolean isClosed;
     private String whyEnded;
     private Throwable endCause;
@@ -91,6 +94,8 @@ final class Claim {
     private volatile long modRevision;
     private volatile Bytes value;
     private volatile boolean isKeyGone;
+    private volatile boolean isCreationRepeated;
+    private volatile boolean isRemovalSent;
     private volatile boolean hasHadTurn;
 
     Claim(ClaimRequest request) {
@@ -203,7 +208,7 @@ final class Claim {
     }
 
     private CompletableFuture<Void> create(LeaseSession lease) {
-        key = request.key().apply(lease.leaseId());
+
         synchronized (this) {
             ownLease = hasEnded ? null : lease;
         }
@@ -216,21 +221,19 @@ final class Claim {
                 end(why, new LostException(why));
             }
         });
-        Op put = Op.put(key, request.value(), PutOptions.DEFAULT.withLease(lease.leaseId()));
-        Op.Txn txn = new Op.Txn(
-                request.conditions().apply(key),
-                List.of(put, Op.get(key, GetOptions.DEFAULT.withKeysOnly())),
-                List.of(Op.get(key)));
-        return commit(txn, false).thenAccept(this::onCreated);
+        return onLease(request.creation().create(lease.leaseId()), false).thenAccept(this::onCreated);
     }
 
     /** A key that is already on the session's lease was left by an earlier user of that lease, and is inherited. */
-    private void onCreated(TxnResult result) {
-        KeyValue pair = lastPair(result);
+    private void onCreated(Creation.Created created) {
+        KeyValue pair = created.pair();
         LeaseSession session = request.session();
-        if (!result.succeeded() && (pair == null || session == null || pair.lease() != session.leaseId())) {
+        if (pair == null
+                || (pair.lease() != ownLease.leaseId() && (session == null || pair.lease() != session.leaseId()))) {
             throw request.refusal().get();
         }
+        isCreationRepeated = created.isRepeated();
+        key = pair.key();
         modRevision = pair.modRevision();
         value = request.value();
         synchronized (this) {
@@ -242,7 +245,7 @@ final class Claim {
     private CompletableFuture<Void> move() {
         return request.isOnOwnLease()
                 ? CompletableFuture.completedFuture(null)
-                : put(request.value()).thenRun(this::revokeOwnLease);
+                : put(request.value()).thenCompose(moved -> revokeOwnLease());
     }
 
     // ---- updating it
@@ -261,27 +264,33 @@ final class Claim {
             throw endCause();
         }
         value = null;
+        long leaseId = lease() == null ? 0 : lease().leaseId();
         Op.Txn txn = new Op.Txn(
                 List.of(isOwned(), Compare.modRevision(key, CompareResult.EQUAL, modRevision)),
-                List.of(Op.put(key, newValue, PutOptions.DEFAULT.withLease(lease() == null ? 0 : lease().leaseId()))),
-                List.of(Op.get(key, GetOptions.DEFAULT.withKeysOnly())));
-        return commit(txn, request.session() != null).thenCompose(result -> {
-            if (result.succeeded()) {
-                modRevision = result.header().revision();
-                value = newValue;
-                return CompletableFuture.completedFuture(modRevision);
-            }
-            KeyValue pair = lastPair(result);
-            if (!isOwn(pair)) {
-                throw onKeyGone();
-            }
-            modRevision = pair.modRevision();
-            return put(newValue);
-        });
+                List.of(Op.put(key, newValue, PutOptions.DEFAULT.withLease(leaseId))),
+                List.of(Op.get(key)));
+        return onLease(FencedWrite.commit(client, txn), request.session() != null)
+                .thenCompose(result -> {
+                    if (result.succeeded()) {
+                        modRevision = result.header().revision();
+                        value = newValue;
+                        return CompletableFuture.completedFuture(modRevision);
+                    }
+                    KeyValue pair = lastPair(result);
+                    if (!isOwn(pair)) {
+                        throw onKeyGone();
+                    }
+                    modRevision = pair.modRevision();
+                    if (pair.lease() == leaseId && pair.value().equals(newValue)) { // as after an earlier copy
+                        value = newValue;
+                        return CompletableFuture.completedFuture(modRevision);
+                    }
+                    return put(newValue);
+                });
     }
 
-    private CompletableFuture<TxnResult> commit(Op.Txn txn, boolean isOnSession) {
-        return client.kv().commit(txn).exceptionallyCompose(failure -> {
+    private static <T> CompletableFuture<T> onLease(CompletableFuture<T> write, boolean isOnSession) {
+        return write.exceptionallyCompose(failure -> {
             if (!Failures.isLeaseGone(failure)) {
                 return CompletableFuture.failedFuture(failure);
             }
@@ -291,7 +300,7 @@ final class Claim {
         });
     }
 
-    private static KeyValue lastPair(TxnResult result) {
+    static KeyValue lastPair(TxnResult result) {
         return ((GetResult) result.results().get(result.results().size() - 1)).first();
     }
 
@@ -299,6 +308,13 @@ final class Claim {
 
     private boolean isOwn(KeyValue pair) {
         return pair != null && pair.createRevision() == revision;
+    }
+
+    /** Asks the cluster. False also if it does not answer. */
+    CompletableFuture<Boolean> exists() {
+        return client.kv()
+                .get(key)
+                .handle((found, failure) -> failure == null && isOwn(found.first()) && !ownLease.isOfOldCluster());
     }
 
     private void watchKey(long from) {
@@ -370,16 +386,16 @@ final class Claim {
     // ---- releasing it
 
     /** Gives up a share, and with the last one the key. Returns whether the key still existed. */
-    CompletableFuture<Boolean> release(Share share, boolean endsAll, List<Op> ops) {
+    CompletableFuture<Boolean> release(Share share, boolean endsAll, Settlement wanted) {
         synchronized (this) {
             shares.remove(share);
             if (!shares.isEmpty() && !endsAll && released == null) {
                 return CompletableFuture.completedFuture(!hasEnded);
             }
-            if (isClosed && !ops.isEmpty() && finalOps.isEmpty()) { // the key was given up without them
+            if (isClosed && wanted != null && !wanted.equals(settlement)) { // the key was given up in another way
                 return CompletableFuture.completedFuture(false);
             }
-            finalOps = isClosed ? finalOps : ops;
+            settlement = isClosed ? settlement : wanted;
             isClosed = true;
         }
         return release();
@@ -413,28 +429,30 @@ final class Claim {
         } else if (revision == 0) { // the creation was not answered, and the revocation undoes or rejects it
             isLeaseRevoked.set(true);
             removal = lease.revocation();
+            leaseRevoked.complete(null);
         } else {
             lease.stopRenewing();
             removal = new Cleanup<>(client, this::delete, this::mayRetry);
         }
-        var unusedOver = CompletableFuture.allOf(request.after(), removal.over).thenRun(() -> {
-            revokeOwnLease();
-            over.complete(null);
-        });
+        var unusedOver = CompletableFuture.allOf(request.after(), removal.over)
+                .thenCompose(removed -> revokeOwnLease())
+                .thenRun(() -> over.complete(null));
         var unused = removal.first.whenComplete(
                 (existed, failure) -> Failures.settle(result, Boolean.TRUE.equals(existed), failure));
         return result.copy();
     }
 
-    private void revokeOwnLease() {
+    /** Completes when no copy of the creation can bring the key back. */
+    private CompletableFuture<Void> revokeOwnLease() {
         if (ownLease != null && isLeaseRevoked.compareAndSet(false, true)) {
-            ownLease.close();
+            var unused = ownLease.revocation().over.thenRun(() -> leaseRevoked.complete(null));
         }
+        return isCreationRepeated ? leaseRevoked : CompletableFuture.completedFuture(null);
     }
 
     /** A key that stayed on a live session would block its queue for as long as that lives. */
     private boolean mayRetry(Throwable failure) {
-        return Failures.isUnavailable(failure)
+        return (Failures.isUnavailable(failure) && !isKeyGone)
                 || (request.session() != null && request.session().isLive());
     }
 
@@ -446,10 +464,30 @@ final class Claim {
         if (request.isOnOwnLease()) { // another process may have replaced the key, which keeps its create revision
             compares.add(Compare.lease(key, CompareResult.EQUAL, ownLease.leaseId()));
         }
-        List<Op> ops = new ArrayList<>(List.of(Op.delete(key)));
+        Settlement wanted;
         synchronized (this) {
-            ops.addAll(finalOps);
+            wanted = settlement;
         }
-        return client.kv().commit(new Op.Txn(compares, ops, List.of())).thenApply(TxnResult::succeeded);
+        if (wanted == null) {
+            return FencedWrite.commit(client, new Op.Txn(compares, List.of(Op.delete(key)), List.of()))
+                    .thenApply(TxnResult::succeeded);
+        }
+        Op.Txn txn =
+                new Op.Txn(compares, wanted.ops(), List.of(Op.txn(List.of(wanted.evidence()), List.of(), List.of())));
+        return FencedWrite.send(client, copy -> {
+            boolean isRepeated = isRemovalSent;
+            isRemovalSent = true;
+            return copy.kv().commit(txn).thenApply(result -> result.succeeded() || (isRepeated && wasSettled(result)));
+        });
+    }
+
+    /** Once the lease may have expired, the evidence can also be the work of the key's next owner. */
+    private boolean wasSettled(TxnResult refusal) {
+        boolean hasEvidence = ((TxnResult) refusal.results().get(0)).succeeded();
+        if (hasEvidence && ownLease.remaining().isZero()) {
+            isKeyGone = true;
+            throw FencedWrite.replyLost();
+        }
+        return hasEvidence;
     }
 }

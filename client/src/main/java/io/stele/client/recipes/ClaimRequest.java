@@ -2,21 +2,15 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.Compare;
-import io.stele.transport.codec.CompareResult;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
  * The key that a {@link Claim} is to create.
  *
  * @param ttl of the claim's own lease, in seconds
- * @param key the name, given the ID of that lease
- * @param conditions of the creation, given the name
- * @param refusal the failure if they do not hold
+ * @param value what the creation writes
+ * @param refusal the failure if the key turns out to be another's
  * @param isOnOwnLease whether the key stays on the claim's own lease
  * @param session the lease that the key ends up on, or null. With {@code isOnOwnLease}, it is the own lease.
  * @param after completes normally when an earlier claim can no longer write the key
@@ -24,9 +18,8 @@ import java.util.function.Supplier;
 record ClaimRequest(
         ClientView client,
         long ttl,
-        LongFunction<Bytes> key,
+        Creation creation,
         Bytes value,
-        Function<Bytes, List<Compare>> conditions,
         Supplier<RuntimeException> refusal,
         boolean isOnOwnLease,
         LeaseSession session,
@@ -38,22 +31,24 @@ record ClaimRequest(
 
     /** A key under a queue's prefix, named after the claim's own lease. */
     static ClaimRequest inQueue(ClientView client, long ttl, Bytes prefix, Bytes value) {
-        return new ClaimRequest(
-                client,
-                ttl,
-                id -> WaitQueue.keyOf(prefix, id),
-                value,
-                ClaimRequest::isAbsent,
-                ClaimRequest::retry,
-                true,
-                null,
-                NOW);
+        return onOwnLease(client, ttl, id -> Creation.put(client, WaitQueue.keyOf(prefix, id), value, id, 0), value);
     }
 
-    /** A key on the claim's own lease that is written if the conditions hold, even if it exists. */
-    static ClaimRequest when(ClientView client, long ttl, Bytes key, Bytes value, List<Compare> conditions) {
-        return new ClaimRequest(
-                client, ttl, id -> key, value, name -> conditions, ClaimRequest::retry, true, null, NOW);
+    /** A key on the claim's own lease that is written even if it exists. */
+    static ClaimRequest replacing(ClientView client, long ttl, Bytes key, Bytes value) {
+        Creation creation = id -> client.kv()
+                .get(key)
+                .thenCompose(found -> Creation.put(
+                        client,
+                        key,
+                        value,
+                        id,
+                        found.first() == null ? 0 : found.first().modRevision()));
+        return onOwnLease(client, ttl, creation, value);
+    }
+
+    static ClaimRequest onOwnLease(ClientView client, long ttl, Creation creation, Bytes value) {
+        return new ClaimRequest(client, ttl, creation, value, ClaimRequest::retry, true, null, NOW);
     }
 
     /** A key on the session's lease. */
@@ -63,9 +58,8 @@ record ClaimRequest(
         return new ClaimRequest(
                 client,
                 ttl,
-                id -> key,
+                id -> Creation.put(client, key, value, id, 0),
                 value,
-                ClaimRequest::isAbsent,
                 Claim.TakenException::new,
                 session.isSingleUse(),
                 session,
@@ -78,9 +72,8 @@ record ClaimRequest(
         return new ClaimRequest(
                 client,
                 LeaseSession.TTL_UNKNOWN,
-                id -> key,
+                id -> Creation.put(client, key, Bytes.EMPTY, id, 0),
                 Bytes.EMPTY,
-                ClaimRequest::isAbsent,
                 refusal,
                 false,
                 null,
@@ -89,9 +82,5 @@ record ClaimRequest(
 
     private static RuntimeException retry() {
         return new Claim.LostException("another client was first");
-    }
-
-    private static List<Compare> isAbsent(Bytes key) {
-        return List.of(Compare.createRevision(key, CompareResult.EQUAL, 0));
     }
 }

@@ -6,6 +6,7 @@ import io.stele.client.Compare;
 import io.stele.client.Op;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.codec.CompareResult;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -56,11 +57,8 @@ final class Cleanup<T> {
     }
 
     static CompletableFuture<Void> deleteIfCreated(ClientView client, Bytes key, long revision) {
-        return client.kv()
-                .txn()
-                .when(Compare.createRevision(key, CompareResult.EQUAL, revision))
-                .then(Op.delete(key))
-                .commit()
+        List<Compare> isSame = List.of(Compare.createRevision(key, CompareResult.EQUAL, revision));
+        return FencedWrite.commit(client, new Op.Txn(isSame, List.of(Op.delete(key)), List.of()))
                 .thenAccept(result -> {});
     }
 

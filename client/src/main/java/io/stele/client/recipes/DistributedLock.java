@@ -94,18 +94,27 @@ public final class DistributedLock implements Lock {
      */
     @Override
     public void unlock() {
-        var unused = release();
+        var unused = release(false);
     }
 
     /** Like {@link #unlock}, but returns false if the lock had been lost, so that another process may have held it. */
     public boolean release() {
+        return release(true);
+    }
+
+    private boolean release(boolean isResultNeeded) {
         requireOwner();
         try {
             boolean wasValid = hold.isValid();
             if (local.getHoldCount() > 1) {
                 return wasValid;
             }
-            CompletableFuture<Boolean> released = hold.share().release();
+            // A deletion whose reply is lost cannot tell any more whether the key was there. This read can.
+            CompletableFuture<Boolean> seen =
+                    isResultNeeded && wasValid ? hold.share().claim.exists() : CompletableFuture.completedFuture(false);
+            CompletableFuture<Boolean> released = hold.share()
+                    .release()
+                    .thenCompose(deleted -> deleted ? CompletableFuture.completedFuture(true) : seen);
             if (wasValid) {
                 scheduler.awaitUninterruptibly(released);
             }

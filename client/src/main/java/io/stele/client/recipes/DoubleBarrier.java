@@ -84,16 +84,20 @@ public final class DoubleBarrier {
     }
 
     private CompletableFuture<Void> open(Claim claim) {
-        return whileOwned(claim, Op.put(ready, Bytes.EMPTY)).thenAccept(opened -> {});
+        // A second copy must not begin another round.
+        List<Compare> isClosed = List.of(Compare.modRevision(ready, CompareResult.LESS, claim.revision()));
+        return whileOwned(claim, Op.txn(isClosed, List.of(Op.put(ready, Bytes.EMPTY)), List.of()))
+                .thenAccept(opened -> {});
     }
 
     private CompletableFuture<TxnResult> whileOwned(Claim claim, Op op) {
-        return client.kv().txn().when(claim.isOwned()).then(op).commit().thenApply(result -> {
-            if (!result.succeeded()) {
-                throw claim.onKeyGone();
-            }
-            return result;
-        });
+        return FencedWrite.commit(client, new Op.Txn(List.of(claim.isOwned()), List.of(op), List.of()))
+                .thenApply(result -> {
+                    if (!result.succeeded()) {
+                        throw claim.onKeyGone();
+                    }
+                    return result;
+                });
     }
 
     /** Completes when every participant has called this method or lost its session. */
@@ -127,11 +131,8 @@ public final class DoubleBarrier {
 
     /** Deletes this round's ready key, but not a later round's. */
     private CompletableFuture<Void> close(long round) {
-        return client.kv()
-                .txn()
-                .when(Compare.modRevision(ready, CompareResult.EQUAL, round))
-                .then(Op.delete(ready))
-                .commit()
+        List<Compare> isSame = List.of(Compare.modRevision(ready, CompareResult.EQUAL, round));
+        return FencedWrite.commit(client, new Op.Txn(isSame, List.of(Op.delete(ready)), List.of()))
                 .thenAccept(closed -> {});
     }
 

@@ -4,7 +4,6 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.KeyValue;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -69,7 +68,7 @@ public final class Election {
 
         /** Ends this term, also for the session's other campaigns. Has no effect if it has already ended. */
         public CompletableFuture<Void> resign() {
-            return share.release(true, List.of()).thenAccept(wasLeading -> {});
+            return share.release(true, null).thenAccept(wasLeading -> {});
         }
     }
 

@@ -92,7 +92,8 @@ public final class LeaseSession implements AutoCloseable {
         CompletableFuture<?> handled = registered
                 .thenCompose(now -> {
                     Failures.requireOpen(client);
-                    return client.lease().grantAndKeepAlive(ttl, why -> {});
+                    // Each copy has a new ID. With the same one, a late copy would bring a revoked lease back.
+                    return FencedWrite.send(client, copy -> copy.lease().grantAndKeepAlive(ttl, why -> {}));
                 })
                 .whenComplete((kept, failure) -> {
                     if (failure != null) {
@@ -172,9 +173,16 @@ public final class LeaseSession implements AutoCloseable {
     }
 
     private CompletableFuture<Void> sendRevoke() {
-        return isOfOldCluster()
-                ? CompletableFuture.completedFuture(null)
-                : client.lease().revoke(leaseId()).thenAccept(revoked -> {});
+        return isOfOldCluster() ? CompletableFuture.completedFuture(null) : FencedWrite.send(client, this::sendRevoke);
+    }
+
+    private CompletableFuture<Void> sendRevoke(FencedWrite.Copy copy) {
+        return copy.lease()
+                .revoke(leaseId())
+                .thenAccept(revoked -> {})
+                .exceptionallyCompose(failure -> copy.isRepeated() && Failures.isLeaseGone(failure)
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Reads first, so that the client has reconnected and would know of a restore. */

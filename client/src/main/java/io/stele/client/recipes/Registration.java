@@ -4,7 +4,6 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.WatchOptions;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -101,7 +100,7 @@ public final class Registration implements AutoCloseable {
 
     /** The key replaces that of an earlier process with the same name. */
     private synchronized ClaimRequest request(long ttl) {
-        return ClaimRequest.when(client, ttl, key, value, List.of());
+        return ClaimRequest.replacing(client, ttl, key, value);
     }
 
     private CompletableFuture<?> maintain(Share share, CompletableFuture<String> end) {

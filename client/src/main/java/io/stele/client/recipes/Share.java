@@ -1,7 +1,5 @@
 package io.stele.client.recipes;
 
-import io.stele.client.Op;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,16 +27,16 @@ final class Share {
 
     /** Returns whether the key still existed, as far as is known. May be repeated. */
     CompletableFuture<Boolean> release() {
-        return release(false, List.of());
+        return release(false, null);
     }
 
     /**
      * @param endsAll whether the key is deleted even if other shares remain
-     * @param ops applied together with the deletion, if the key is still owned
+     * @param settlement replaces the deletion; may be null
      */
-    CompletableFuture<Boolean> release(boolean endsAll, List<Op> ops) {
+    CompletableFuture<Boolean> release(boolean endsAll, Settlement settlement) {
         isReleased = true;
-        return claim.release(this, endsAll, ops);
+        return claim.release(this, endsAll, settlement);
     }
 
     void onLost(String why, Throwable cause) {

@@ -9,7 +9,6 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.Scheduler;
 import io.stele.client.SteleException;
-import io.stele.client.TxnResult;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
@@ -148,8 +147,15 @@ public final class Stm {
         if (written.isEmpty() && (compares.size() <= 1 || isolation != Isolation.REPEATABLE_READS)) {
             return true; // the reads came from one revision
         }
-        TxnResult result = await(client.kv().commit(new Op.Txn(compares, List.copyOf(written.values()), List.of())));
-        return result.succeeded();
+        Op.Txn txn = new Op.Txn(compares, List.copyOf(written.values()), List.of());
+        // A mod revision never comes back. A key that was missing can be missing again.
+        boolean isFenced = isolation != Isolation.READ_COMMITTED
+                && written.keySet().stream().anyMatch(key -> read.get(key) != null);
+        return await(
+                        isFenced
+                                ? FencedWrite.commitOnce(client, txn)
+                                : client.kv().commit(txn))
+                .succeeded();
     }
 
     private static <T> T await(CompletableFuture<T> future) {

@@ -7,6 +7,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
+import io.stele.client.PutOptions;
 import io.stele.client.WatchOptions;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.SortOrder;
@@ -79,7 +80,11 @@ public final class WorkQueue {
          * the item. In an outage this fails, and is retried in the background until the lease expires.
          */
         public CompletableFuture<Boolean> acknowledge() {
-            return share.release(true, List.of(Op.delete(item.key())));
+            return share.release(
+                    true,
+                    new Settlement(
+                            List.of(Op.delete(share.claim.key()), Op.delete(item.key())),
+                            Compare.createRevision(item.key(), CompareResult.EQUAL, 0)));
         }
 
         /** Returns the item to its place in the queue, unless it was acknowledged. */
@@ -169,7 +174,14 @@ public final class WorkQueue {
     private CompletableFuture<Reservation> reserve(Attempt attempt, long ttl) {
         return next(attempt).thenCompose(item -> {
             attempt.requireActive();
-            Share share = Claim.start(ClaimRequest.when(client, ttl, reservation(item), Bytes.EMPTY, isFree(item)));
+            Bytes key = reservation(item);
+            Creation creation = id -> client.kv()
+                    .commit(new Op.Txn(
+                            isFree(item),
+                            List.of(Op.put(key, Bytes.EMPTY, PutOptions.DEFAULT.withLease(id)), Op.get(key)),
+                            List.of(Op.get(key))))
+                    .thenApply(result -> new Creation.Created(Claim.lastPair(result), false));
+            Share share = Claim.start(ClaimRequest.onOwnLease(client, ttl, creation, Bytes.EMPTY));
             return attempt.own(share).thenApply(placed -> new Reservation(item, share));
         });
     }
@@ -178,8 +190,7 @@ public final class WorkQueue {
         return next(attempt).thenCompose(item -> {
             attempt.requireActive();
             Failures.requireOpen(client);
-            return client.kv()
-                    .commit(new Op.Txn(isFree(item), List.of(Op.delete(item.key())), List.of()))
+            return FencedWrite.commitOnce(client, new Op.Txn(isFree(item), List.of(Op.delete(item.key())), List.of()))
                     .whenComplete((result, failure) -> {
                         if (Failures.isOutcomeUnknown(failure) && attempt.isAbandoned()) {
                             warnOfLoss(item, failure);

@@ -72,8 +72,8 @@ final class PlantedRecipeFaultsTest {
                         "a timed-out put arrives after its withdrawal and leaves a key",
                         0,
                         claim,
-                        "PutOptions.DEFAULT.withLease(lease.leaseId())",
-                        "PutOptions.DEFAULT.withLease((lease() == null ? lease : lease()).leaseId())"),
+                        "create(lease.leaseId())",
+                        "create((lease() == null ? lease : lease()).leaseId())"),
                 new Fault(
                         "a put of unknown outcome is not withdrawn",
                         4,
@@ -102,7 +102,7 @@ final class PlantedRecipeFaultsTest {
                         "a late release lowers a barrier that was raised again",
                         7,
                         "recipes/Cleanup.java",
-                        ".when(Compare.createRevision(key, CompareResult.EQUAL, revision))",
+                        "Compare.createRevision(key, CompareResult.EQUAL, revision)",
                         ""),
                 new Fault(
                         "a timed-out put overwrites the caller's later put",

@@ -1,0 +1,13 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Compare;
+import io.stele.client.Op;
+import java.util.List;
+
+/**
+ * What a {@link Claim} writes in place of its key's deletion, if it still owns the key.
+ *
+ * @param ops must take the key off the claim's own lease
+ * @param evidence holds once they are applied, and cannot come to hold otherwise while the claim owns its key
+ */
+record Settlement(List<Op> ops, Compare evidence) {}
