@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /**
@@ -22,10 +25,18 @@ public final class EmbeddedStele implements AutoCloseable {
     private final ClusterLayout layout;
     private final List<String> flags;
     private final Process[] members;
+    private final List<AutoCloseable> fronts = new ArrayList<>();
+
+    /** Null if the clients connect directly, as they do to members that have TLS. */
+    private final int[] frontPorts;
 
     private EmbeddedStele(int count, List<String> flags) throws IOException {
         this.flags = flags.stream().filter(flag -> !flag.matches(STELE_ONLY)).toList();
-        layout = ClusterLayout.loopback(Files.createTempDirectory("etcd"), FreePorts.find(2 * count), flags);
+        int[] ports = FreePorts.find(3 * count);
+        layout = ClusterLayout.loopback(Files.createTempDirectory("etcd"), Arrays.copyOf(ports, 2 * count), flags);
+        frontPorts = Front.isWanted() && layout.clientUrls().get(0).startsWith("http:")
+                ? Arrays.copyOfRange(ports, 2 * count, 3 * count)
+                : null;
         members = new Process[count];
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
@@ -37,15 +48,22 @@ public final class EmbeddedStele implements AutoCloseable {
     public static EmbeddedStele start(int count, String... flags) throws IOException, InterruptedException {
         EmbeddedStele cluster = new EmbeddedStele(count, List.of(flags));
         cluster.restartStopped();
+        for (int member = 0; cluster.frontPorts != null && member < count; member++) {
+            cluster.fronts.add(Front.start(
+                    cluster.frontPorts[member],
+                    cluster.layout.clientUrls().get(member),
+                    cluster.layout.directory().resolve("front" + member)));
+        }
         return cluster;
     }
 
     public String endpoints() {
-        return String.join(",", layout.clientUrls());
+        return String.join(
+                ",", IntStream.range(0, members.length).mapToObj(this::endpoint).toList());
     }
 
     public String endpoint(int member) {
-        return layout.clientUrls().get(member);
+        return frontPorts == null ? layout.clientUrls().get(member) : "http://127.0.0.1:" + frontPorts[member];
     }
 
     public SteleClient connect() {
@@ -62,7 +80,7 @@ public final class EmbeddedStele implements AutoCloseable {
     }
 
     private boolean leads(int member) {
-        try (SteleClient client = SteleClient.connect(endpoint(member))) {
+        try (SteleClient client = SteleClient.connect(layout.clientUrls().get(member))) {
             StatusResult status = client.maintenance().status().join();
             return status.leaderId() == status.header().memberId();
         }
@@ -122,6 +140,7 @@ public final class EmbeddedStele implements AutoCloseable {
 
     @Override
     public void close() {
+        CloseHelper.closeAll(fronts);
         for (Process process : members) {
             if (process != null) {
                 process.destroyForcibly().onExit().join();

@@ -66,6 +66,15 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
         }
     }
 
+    @Override
+    public void onReceiving(long correlationId) {
+        if (handler instanceof Session session) {
+            session.onReceiving(correlationId);
+        } else if (handler instanceof WatchConnection watches) {
+            watches.heard();
+        }
+    }
+
     private void endBatch() {
         isBatchOpen = false;
         handler.onRepliesRead();

@@ -120,7 +120,7 @@ final class ServerDetection implements ServerHandler {
         return new EtcdTransport.Target(
                 socketAddress(),
                 endpoint.isUnix() ? host : endpoint.toString(),
-                tls == null ? null : settings.newJdkEngine(host, Math.max(0, endpoint.port())),
+                tls == null ? null : () -> settings.newJdkEngine(host, Math.max(0, endpoint.port())),
                 connector.context.connectTimeoutNs,
                 handler instanceof Session session && session.carriesStreams());
     }
@@ -210,6 +210,11 @@ final class ServerDetection implements ServerHandler {
         @Override
         public void onReply(DirectBuffer buffer, int offset, int length) {
             accepted.onReply(buffer, offset, length);
+        }
+
+        @Override
+        public void onReceiving(long correlationId) {
+            accepted.onReceiving(correlationId);
         }
 
         @Override

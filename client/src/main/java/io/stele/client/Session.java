@@ -388,10 +388,22 @@ final class Session implements ServerHandler {
         }
         handler.onReply(token, buffer, offset, length);
         if (isPartial && pending.correlationId == correlationId) {
-            // The handler's time does not count against the server.
-            pending.deadlineNs = connectionSlot.nanoTime()
-                    + (handler instanceof Call<?> call && call.hasOwnTimeout() ? call.ownTimeoutNs : timeoutNs);
+            restartTimeout(pending); // the handler's time does not count against the server
         }
+    }
+
+    /** etcd sends a long result as one message, so the arrival of its bytes stands for that of chunks. */
+    void onReceiving(long correlationId) {
+        heard();
+        Pending pending = pendings[(int) correlationId & slotMask];
+        if (pending.correlationId == correlationId && pending.isSent) {
+            restartTimeout(pending);
+        }
+    }
+
+    private void restartTimeout(Pending pending) {
+        pending.deadlineNs = connectionSlot.nanoTime()
+                + (pending.handler instanceof Call<?> call && call.hasOwnTimeout() ? call.ownTimeoutNs : timeoutNs);
     }
 
     @Override

@@ -237,9 +237,13 @@ final class WatchConnection implements ServerHandler {
         client.closed(this, text);
     }
 
+    void heard() {
+        heardNs = System.nanoTime();
+    }
+
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
-        heardNs = System.nanoTime();
+        heard();
         switch (RequestFrame.templateId(buffer, offset)) {
             case WatchEventsDecoder.TEMPLATE_ID -> onEvents(buffer, offset, length);
             case WatchCreatedReplyDecoder.TEMPLATE_ID -> onCreated(buffer, offset);

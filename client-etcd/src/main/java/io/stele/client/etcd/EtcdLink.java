@@ -1,6 +1,7 @@
 package io.stele.client.etcd;
 
 import io.stele.client.internal.EtcdTransport;
+import io.stele.client.internal.EventLoop;
 import io.stele.client.internal.Network;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.ApiError;
@@ -49,19 +50,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** One connection to a member of etcd, which looks to the client like one to Stele. It runs entirely on its loop. */
 final class EtcdLink implements Network.Link {
     /** etcd does not tell its limit, and rejects what exceeds it. */
     private static final int FRAME_LENGTH_MAX = 64 * 1024 * 1024;
 
-    /** The exchange of the handshake ends before the client can send a request. */
-    private static final long HANDSHAKE_ID = -1;
-
-    final GrpcConnection connection;
+    final Connections connections;
     final EtcdTransport.Target target;
     final ReplyWriter replies;
     final RequestOrder order;
+    private final EventLoop loop;
     private final Network.Receiver receiver;
     private final Consumer<EtcdLink> onClosed;
     private final Map<Long, Exchange> exchanges = new LinkedHashMap<>();
@@ -74,20 +74,23 @@ final class EtcdLink implements Network.Link {
     private boolean isClosed;
 
     EtcdLink(
-            GrpcConnection connection,
+            Supplier<Connection> dialer,
+            EventLoop loop,
             EtcdTransport.Target target,
             Network.Receiver receiver,
             Consumer<EtcdLink> onClosed) {
-        this.connection = connection;
+        this.loop = loop;
+        connections = new Connections(this, dialer);
         this.target = target;
         this.receiver = receiver;
         this.onClosed = onClosed;
         replies = new ReplyWriter(receiver);
-        order = new RequestOrder(task -> connection.loop.execute(() -> guarded(task)));
+        order = new RequestOrder(task -> loop.execute(() -> guarded(task)));
     }
 
     void open() {
-        Exchange handshake = new Exchange(this, HANDSHAKE_ID, caller);
+        Connection connection = connections.current();
+        Exchange handshake = Exchange.handshake(this, connection);
         schedule(
                 () -> {
                     if (watches == null) {
@@ -106,8 +109,9 @@ final class EtcdLink implements Network.Link {
 
     private void onIdentified(ResponseHeader header, EtcdVersion version) {
         watches = new Watches(this, version.ordersProgress());
+        watches.onHeader(header);
         replies.expectCluster(header.getClusterId());
-        connection.observe(() -> guarded(this::onDraining), () -> close("the server closed the connection"));
+        connections.use(connections.current(), header.getClusterId());
         receiver.onOpen(
                 this,
                 new Network.Server(
@@ -119,16 +123,19 @@ final class EtcdLink implements Network.Link {
                         FRAME_LENGTH_MAX));
     }
 
-    private void onDraining() {
+    void onServerStopping() {
         String text = "the server is closing the connection";
         if (!receiver.onGoodbye(text)) {
             close(text);
         }
     }
 
-    /** Whether a new call can reach the server. The handshake's call opens the socket. */
-    boolean isUsable() {
-        return watches == null || connection.isReady();
+    boolean hasWatches() {
+        return !watches.isEmpty();
+    }
+
+    void onReceiving(long correlationId) {
+        guarded(() -> receiver.onReceiving(correlationId));
     }
 
     @Override
@@ -218,7 +225,7 @@ final class EtcdLink implements Network.Link {
     }
 
     void schedule(Runnable task, long delayNs) {
-        connection.loop.schedule(() -> guarded(task), delayNs);
+        loop.schedule(() -> guarded(task), delayNs);
     }
 
     /** Runs a task unless the link is closed. A task that throws may have lost a reply, so that closes the link. */
@@ -244,7 +251,7 @@ final class EtcdLink implements Network.Link {
         isClosed = true;
         onClosed.accept(this);
         try {
-            connection.close();
+            connections.close();
             for (Exchange exchange : List.copyOf(exchanges.values())) {
                 if (exchange.isHeld()) {
                     exchange.fail(Failure.UNSENT);

@@ -13,6 +13,9 @@ import org.agrona.sbe.MessageEncoderFlyweight;
 
 /** One request of the client until its last reply frame. It makes its gRPC calls one after another. */
 final class Exchange {
+    /** No reply is sent for a handshake. */
+    private static final long HANDSHAKE_ID = -1;
+
     final EtcdLink link;
     final Caller caller;
     private final long correlationId;
@@ -21,6 +24,9 @@ final class Exchange {
     /** The call in progress, or null. */
     private ClientCall<?, ?> call;
 
+    /** The connection that a handshake opens; null for a request. */
+    private Connection opening;
+
     private boolean hasCalled;
     private boolean isOver;
 
@@ -28,6 +34,12 @@ final class Exchange {
         this.link = link;
         this.correlationId = correlationId;
         this.caller = caller;
+    }
+
+    static Exchange handshake(EtcdLink link, Connection connection) {
+        Exchange handshake = new Exchange(link, HANDSHAKE_ID, Caller.ANONYMOUS);
+        handshake.opening = connection;
+        return handshake;
     }
 
     /** Runs the task when the earlier requests that conflict with this one have ended. */
@@ -61,10 +73,20 @@ final class Exchange {
                 onResponse.accept(response.get());
             }
         };
-        stream(as, method, request, response::set, onEnd, onFailure);
+        // etcd's proxy ends a stream with an error even after it has answered.
+        stream(as, method, request, response::set, onEnd, failure -> {
+            if (response.get() == null || method.getType().serverSendsOneMessage()) {
+                onFailure.accept(failure);
+            } else {
+                onEnd.run();
+            }
+        });
     }
 
-    /** Sends one message, and takes each response only after the one before has been processed. */
+    /**
+     * Sends one message, and takes each response only after the one before has been processed. A bidirectional stream
+     * stays open until its first response, because etcd's proxy drops a stream once the client has closed its half.
+     */
     <Q, R> void stream(
             Caller as,
             MethodDescriptor<Q, R> method,
@@ -75,16 +97,29 @@ final class Exchange {
         if (isOver) {
             return;
         }
-        if (!link.isUsable()) {
+        Connection connection = opening == null ? link.connections.current() : opening;
+        Runnable again = () -> stream(as, method, request, onResponse, onEnd, onFailure);
+        if (link.connections.hasEnded()) {
             onFailure.accept(Failure.UNSENT);
             return;
         }
-        ClientCall<Q, R> started = link.connection.newCall(method);
+        if (opening == null && !connection.isReady()) {
+            link.connections.afterReplacement(again);
+            return;
+        }
+        ClientCall<Q, R> started = connection.newCall(method, () -> link.onReceiving(correlationId));
+        boolean isUnary = method.getType().clientSendsOneMessage();
         call = started;
         hasCalled = true;
         ClientCall.Listener<R> listener = new ClientCall.Listener<>() {
+            private boolean isHalfClosed = isUnary;
+
             @Override
             public void onMessage(R response) {
+                if (!isOver && !isHalfClosed) {
+                    isHalfClosed = true;
+                    started.halfClose();
+                }
                 if (!isOver) {
                     link.guarded(() -> onResponse.accept(response));
                 }
@@ -94,15 +129,25 @@ final class Exchange {
             @Override
             public void onClose(Status status, Metadata trailers) {
                 call = null;
-                if (!isOver) {
-                    link.guarded(status.isOk() ? onEnd : () -> onFailure.accept(Failure.of(status)));
+                if (isOver) {
+                    return;
+                }
+                Failure failure = status.isOk() ? null : Failure.of(status);
+                if (failure == null) {
+                    link.guarded(onEnd);
+                } else if (failure.equals(Failure.UNSENT) && opening == null && !connection.isReady()) {
+                    link.guarded(again);
+                } else {
+                    link.guarded(() -> onFailure.accept(failure));
                 }
             }
         };
         started.start(listener, as.metadata());
         started.request(1);
         started.sendMessage(request);
-        started.halfClose();
+        if (isUnary) {
+            started.halfClose();
+        }
     }
 
     /** Begins a reply frame. */

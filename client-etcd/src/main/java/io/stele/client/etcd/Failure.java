@@ -6,6 +6,7 @@ import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * An error as the client's retry rules expect it.
@@ -28,6 +29,24 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
     private static final Set<String> INTERRUPTIONS =
             Set.of("context canceled", "context deadline exceeded", "not a primary lessor", "raft: stopped");
 
+    /**
+     * How gRPC describes a stream that the server has not processed, by RFC 9113, section 8.7. A GOAWAY with an error
+     * code does not count, because some servers name too low a stream in it.
+     */
+    private static final Pattern UNPROCESSED =
+            Pattern.compile("Abrupt GOAWAY closed unsent stream|GOAWAY closed buffered stream"
+                    + "|Abrupt GOAWAY closed sent stream\\. HTTP/2 error code: NO_ERROR"
+                    + "|RST_STREAM closed stream\\. HTTP/2 error code: REFUSED_STREAM");
+
+    /** gRPC wanted a second socket for a call, so that call was not sent. */
+    static final class NoSocketException extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        NoSocketException() {
+            super("the server closed the connection");
+        }
+    }
+
     static Failure of(ApiError error) {
         return new Failure(error.code(), error.text(), true);
     }
@@ -39,6 +58,10 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
     static Failure of(Status status) {
         String text = Objects.requireNonNullElse(
                 status.getDescription(), status.getCode().name());
+        if (status.getCause() instanceof NoSocketException
+                || UNPROCESSED.matcher(text).lookingAt()) {
+            return UNSENT;
+        }
         if (status.getCause() != null) { // the status is not from the server
             return new Failure(ErrorCode.UNAVAILABLE, "connection lost: " + text + ": " + status.getCause(), false);
         }
@@ -55,6 +78,13 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
         }
         if (text.equals("raft proposal dropped")) {
             return new Failure(ErrorCode.UNAVAILABLE, text, true);
+        }
+        if (status.getCode() == Status.Code.UNKNOWN) { // etcd's proxy passes on only the text
+            for (ApiError error : ApiError.values()) {
+                if (text.equals(error.text())) {
+                    return new Failure(error.code(), text, false);
+                }
+            }
         }
         // No call has a deadline, and a cancelled one reports nothing, so these mean that the stream broke.
         boolean isInterrupted = switch (status.getCode()) {

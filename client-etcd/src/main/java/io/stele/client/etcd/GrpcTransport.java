@@ -47,7 +47,11 @@ public final class GrpcTransport implements EtcdTransport {
             EtcdLink link;
             try {
                 link = new EtcdLink(
-                        new GrpcConnection(target, thread, loop, loop == this), target, receiver, links::remove);
+                        () -> new GrpcConnection(target, thread, loop, loop == this),
+                        loop,
+                        target,
+                        receiver,
+                        links::remove);
             } catch (RuntimeException | LinkageError e) {
                 receiver.onClosed("cannot set up gRPC: " + e);
                 return;

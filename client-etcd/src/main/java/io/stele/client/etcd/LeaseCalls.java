@@ -10,7 +10,11 @@ import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
 import io.stele.gateway.etcdserverpb.LeaseStatus;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.RequestOp;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.mvccpb.KeyValue;
+import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.LeaseGrantReplyEncoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
@@ -22,9 +26,15 @@ import io.stele.transport.codec.LeaseRevokeReplyEncoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import java.util.function.LongConsumer;
 
 /** etcd's Lease service. */
 final class LeaseCalls {
+    /** A nested transaction goes through the log. This one names no key, so it needs no permission. */
+    private static final TxnRequest EMPTY_WRITE = TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestTxn(TxnRequest.getDefaultInstance()))
+            .build();
+
     private LeaseCalls() {}
 
     static void grant(Exchange exchange, MessageSequence frame) {
@@ -61,7 +71,7 @@ final class LeaseCalls {
         exchange.call(LeaseGrpc.getLeaseKeepAliveMethod(), request, response -> {
             exchange.reply(new LeaseKeepAliveReplyEncoder(), response.getHeader())
                     .leaseId(leaseId)
-                    .ttl(response.getTTL());
+                    .ttl(Math.max(0, response.getTTL())); // etcd's proxy says -1 for a missing lease
             exchange.finish();
         });
     }
@@ -74,8 +84,9 @@ final class LeaseCalls {
                 .build();
         afterReadIndex(
                 exchange,
-                () -> exchange.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, response -> {
-                    exchange.reply(new LeaseTimeToLiveReplyEncoder(), response.getHeader())
+                request.getID() == 0,
+                revision -> exchange.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, response -> {
+                    exchange.reply(new LeaseTimeToLiveReplyEncoder(), atLeast(revision, response.getHeader()))
                             .kvCount(response.getKeysCount())
                             .leaseId(response.getID())
                             .ttl(response.getTTL())
@@ -91,9 +102,10 @@ final class LeaseCalls {
     static void list(Exchange exchange) {
         afterReadIndex(
                 exchange,
-                () -> exchange.call(
+                false,
+                revision -> exchange.call(
                         LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), response -> {
-                            exchange.reply(new LeaseLeasesReplyEncoder(), response.getHeader())
+                            exchange.reply(new LeaseLeasesReplyEncoder(), atLeast(revision, response.getHeader()))
                                     .leaseCount(response.getLeasesCount());
                             for (LeaseStatus lease : response.getLeasesList()) {
                                 exchange.link
@@ -105,19 +117,37 @@ final class LeaseCalls {
                         }));
     }
 
+    private static ResponseHeader atLeast(long revision, ResponseHeader header) {
+        return header.toBuilder()
+                .setRevision(Math.max(revision, header.getRevision()))
+                .build();
+    }
+
     /**
      * etcd's lease queries report the member's own revision, and the client would take a member that lags for a
-     * restored cluster. A linearizable read makes the member catch up, which it does before it checks the permission.
+     * restored cluster. A linearizable read makes the member catch up, even if it is denied. Its revision is passed on,
+     * because a proxy may send the query to another member.
+     *
+     * @param needsRevision whether a user who may not read gets the revision from an empty write instead
      */
-    private static void afterReadIndex(Exchange exchange, Runnable query) {
+    private static void afterReadIndex(Exchange exchange, boolean needsRevision, LongConsumer query) {
         RangeRequest any = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(new byte[1]))
                 .setCountOnly(true)
                 .build();
         exchange.call(
-                exchange.caller.withLeader(true), KVGrpc.getRangeMethod(), any, response -> query.run(), failure -> {
-                    if (failure.isDenial()) {
-                        query.run();
+                exchange.caller.withLeader(true),
+                KVGrpc.getRangeMethod(),
+                any,
+                response -> query.accept(response.getHeader().getRevision()),
+                failure -> {
+                    if (needsRevision && failure.is(ApiError.PERMISSION_DENIED)) {
+                        exchange.call(
+                                KVGrpc.getTxnMethod(),
+                                EMPTY_WRITE,
+                                response -> query.accept(response.getHeader().getRevision()));
+                    } else if (failure.isDenial() && !needsRevision) {
+                        query.accept(0);
                     } else {
                         exchange.fail(failure);
                     }

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.WatchCancelRequest;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
@@ -24,7 +25,6 @@ import io.stele.transport.codec.WatchProgressReplyEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -44,7 +44,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         private final WatchCreateRequest request;
 
         /** Whether a progress response that was made without this watch may still arrive. */
-        private final boolean followsProgressRequest;
+        private boolean followsProgressRequest;
 
         private long serverId = NO_WATCH;
         private long createdRevision;
@@ -52,11 +52,10 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         /** No event up to this revision is outstanding. */
         private long deliveredRevision;
 
-        Watcher(long watchId, Exchange creation, WatchCreateRequest request, boolean followsProgressRequest) {
+        Watcher(long watchId, Exchange creation, WatchCreateRequest request) {
             this.watchId = watchId;
             this.creation = creation;
             this.request = request;
-            this.followsProgressRequest = followsProgressRequest;
         }
 
         void advance(long revision) {
@@ -72,7 +71,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     /** The watches that the client still wants, by its IDs. */
     private final Map<Long, Watcher> wanted = new HashMap<>();
 
-    /** etcd answers creations in order, and a refusal names no watch. */
+    /** Only the first has been sent: etcd's proxy answers creations in any order, and ignores the client's IDs. */
     private final ArrayDeque<Watcher> creating = new ArrayDeque<>();
 
     /** By etcd's IDs. */
@@ -90,15 +89,24 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
 
     void create(Exchange exchange, long watchId, WatchCreateRequest request) {
-        Watcher watcher = new Watcher(watchId, exchange, request, unansweredProgressCount > 0);
+        Watcher watcher = new Watcher(watchId, exchange, request);
         wanted.put(watchId, watcher);
         creating.add(watcher);
         if (call == null) {
-            call = link.connection.newCall(WatchGrpc.getWatchMethod());
+            call = link.connections.current().newCall(WatchGrpc.getWatchMethod(), () -> link.onReceiving(PUSHED));
             call.start(this, caller.metadata());
             call.request(1);
         }
-        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
+        if (creating.size() == 1) {
+            sendCreation();
+        }
+    }
+
+    private void sendCreation() {
+        Watcher watcher = creating.element();
+        watcher.followsProgressRequest = unansweredProgressCount > 0;
+        call.sendMessage(
+                WatchRequest.newBuilder().setCreateRequest(watcher.request).build());
     }
 
     void cancel(long watchId) {
@@ -153,10 +161,14 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
 
     private void onResponse(WatchResponse response) {
-        watches.onHeader(response.getHeader());
+        ResponseHeader header = watches.onHeader(response.getHeader());
         Watcher watcher = active.get(response.getWatchId());
         if (response.getCreated()) {
-            onCreated(creating.remove(), response);
+            Watcher created = creating.remove();
+            if (!creating.isEmpty()) {
+                sendCreation();
+            }
+            onCreated(created, response.toBuilder().setHeader(header).build());
         } else if (response.getWatchId() == NO_WATCH && !response.getCanceled()) {
             onProgress(response.getHeader().getRevision());
         } else if (watcher == null) {
@@ -286,10 +298,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     /** Unless the error is about the watches, closing the link makes the client resume them on another member. */
     private void onFailure(Failure failure) {
         end();
-        if (failure.is(ApiError.REQUEST_TOO_LARGE)) {
-            creating.stream()
-                    .max(Comparator.comparingInt(watcher -> watcher.request.getSerializedSize()))
-                    .ifPresent(longest -> longest.creation.fail(failure));
+        if (failure.is(ApiError.REQUEST_TOO_LARGE) && !creating.isEmpty()) {
+            creating.element().creation.fail(failure);
         }
         if (failure.isDenial() || failure.is(ApiError.NOT_FOR_LEARNER)) {
             creating.forEach(watcher -> watcher.creation.fail(failure));

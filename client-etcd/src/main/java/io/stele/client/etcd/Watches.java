@@ -113,10 +113,22 @@ final class Watches {
         exchange.finish();
     }
 
-    void onHeader(ResponseHeader header) {
+    boolean isEmpty() {
+        return streams.isEmpty();
+    }
+
+    /**
+     * Returns the header, or the newest from a member if etcd's proxy has made this one up. It does that for a watch
+     * that joins another, and names the start revision, which the cluster may not have reached.
+     */
+    ResponseHeader onHeader(ResponseHeader header) {
+        if (header.getClusterId() == 0) {
+            return newest;
+        }
         if (header.getRevision() >= newest.getRevision()) {
             newest = header;
         }
+        return header;
     }
 
     void onProgress(WatchStream stream) {

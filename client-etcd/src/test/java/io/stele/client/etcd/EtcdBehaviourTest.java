@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.stele.client.BlockingClient;
 import io.stele.client.Bytes;
+import io.stele.client.Outcome;
 import io.stele.client.PutResult;
 import io.stele.client.RequestTracer;
 import io.stele.client.SteleClient;
@@ -23,18 +24,20 @@ import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
 import io.stele.gateway.etcdserverpb.RangeResponse;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.mvccpb.Event;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -196,16 +199,17 @@ final class EtcdBehaviourTest {
     }
 
     @Test
-    void shouldLetAMemberCatchUpBeforeItReportsARevision() throws Exception {
-        AtomicLong applied = new AtomicLong(3);
-        etcd.on(KVGrpc.getRangeMethod(), range -> {
-            applied.set(range.request().getSerializable() ? 3 : 9);
-            range.fail(status(ApiError.PERMISSION_DENIED));
-        });
+    void shouldReportTheRevisionOfTheClusterWhenALaggingMemberAnswers() throws Exception {
+        etcd.on(KVGrpc.getRangeMethod(), range -> range.fail(status(ApiError.PERMISSION_DENIED)));
+        etcd.on(
+                KVGrpc.getTxnMethod(),
+                txn -> txn.answer(TxnResponse.newBuilder()
+                        .setHeader(ScriptedEtcd.header(9))
+                        .build()));
         etcd.on(
                 LeaseGrpc.getLeaseTimeToLiveMethod(),
                 query -> query.answer(LeaseTimeToLiveResponse.newBuilder()
-                        .setHeader(ScriptedEtcd.header(applied.get()))
+                        .setHeader(ScriptedEtcd.header(3))
                         .build()));
         SteleClient client = etcd.start("3.6.0", context -> context);
         assertEquals(9, client.blocking().timeToLive(0, false).header().revision());
@@ -218,5 +222,34 @@ final class EtcdBehaviourTest {
         SteleException e = assertThrows(SteleException.class, () -> BlockingClient.await(added));
         assertEquals("stele: etcd 3.4.45 does not accept a hashed password; set it with etcdctl", e.getMessage());
         assertNull(additions.poll());
+    }
+
+    @Test
+    void shouldRestoreTheCodeOfAnErrorFromTheProxy() throws Exception {
+        etcd.on(
+                KVGrpc.getPutMethod(),
+                put -> put.fail(Status.UNKNOWN.withDescription(ApiError.LEASE_NOT_FOUND.text())));
+        SteleClient client = etcd.start("3.7.1", context -> context);
+        SteleException e =
+                assertThrows(SteleException.class, () -> client.blocking().put("k", "v"));
+        assertEquals(ErrorCode.NOT_FOUND, e.code());
+        assertEquals(Outcome.NOT_APPLIED, e.outcome());
+    }
+
+    @Test
+    void shouldNotBelieveTheRevisionInAHeaderThatTheProxyMadeUp() throws Exception {
+        etcd.on(
+                WatchGrpc.getWatchMethod(),
+                received -> received.call()
+                        .sendMessage(WatchResponse.newBuilder()
+                                .setCreated(true)
+                                .setHeader(ResponseHeader.newBuilder().setRevision(50))
+                                .build()));
+        SteleClient client = etcd.start("3.4.23", context -> context);
+        assertEquals(
+                1,
+                client.watch(Bytes.of("k"), WatchOptions.DEFAULT.withStartRevision(50), new Recorder())
+                        .created()
+                        .join());
     }
 }

@@ -109,11 +109,11 @@ final class Proxy implements AutoCloseable {
         }
     }
 
-    private interface Task {
+    interface Task {
         void run() throws IOException;
     }
 
-    private static void start(Closeable socket, Task task) {
+    static void start(Closeable socket, Task task) {
         Thread thread = new Thread(
                 () -> {
                     try (socket) {

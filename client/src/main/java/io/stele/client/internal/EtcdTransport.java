@@ -1,6 +1,7 @@
 package io.stele.client.internal;
 
 import java.net.SocketAddress;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -15,10 +16,11 @@ public interface EtcdTransport extends EventLoop {
      * Where and how to connect.
      *
      * @param authority the host and port as they were configured
-     * @param tls a new engine in client mode, or null for plaintext
+     * @param tls creates an engine in client mode, or null for plaintext
      * @param pagesRanges whether long ranges are read in pages, because their consumer may not keep them in memory
      */
-    record Target(SocketAddress address, String authority, SSLEngine tls, long timeoutNs, boolean pagesRanges) {}
+    record Target(
+            SocketAddress address, String authority, Supplier<SSLEngine> tls, long timeoutNs, boolean pagesRanges) {}
 
     /** Starts to connect. The link and its receiver run on the given loop, which may be this transport's own. */
     void open(Target target, EventLoop loop, Network.Receiver receiver);

@@ -39,6 +39,9 @@ public interface Network extends EventLoop {
         /** One reply frame, valid only during the call. */
         void onReply(DirectBuffer buffer, int offset, int length);
 
+        /** A further part of a long reply has arrived, but cannot be decoded yet. The ID of a pushed frame is 0. */
+        default void onReceiving(long correlationId) {}
+
         /** The server takes no new requests. Returns whether the receiver closes the link after its last reply. */
         boolean onGoodbye(String text);
 
