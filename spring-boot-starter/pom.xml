@@ -273,7 +273,7 @@
   </build>
 
   <profiles>
-    <!-- The configuration tests run again without Spring Cloud, and on Spring Boot 4. -->
+    <!-- The configuration tests run again without Spring Cloud, and on Spring Boot 4. One test runs a gateway. -->
     <profile>
       <id>slow</id>
       <properties>
@@ -285,6 +285,22 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
+              <execution>
+                <id>gateway</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>GatewayIT</includes>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>org.springframework.cloud</groupId>
+                      <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
+                      <version>${spring-cloud.version}</version>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
               <execution>
                 <id>boot-3</id>
                 <goals>

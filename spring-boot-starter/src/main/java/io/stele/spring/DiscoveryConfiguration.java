@@ -2,6 +2,7 @@ package io.stele.spring;
 
 import io.stele.client.SteleClient;
 import java.util.List;
+import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -30,8 +31,9 @@ final class DiscoveryConfiguration {
     private static final String DESCRIPTION = "Stele";
 
     @Bean
-    ServiceDirectory steleServiceDirectory(SteleClient client, DiscoveryProperties properties) {
-        return new ServiceDirectory(client, properties.prefix());
+    ServiceDirectory steleServiceDirectory(
+            SteleClient client, DiscoveryProperties properties, ApplicationContext context) {
+        return new ServiceDirectory(client, properties.prefix(), context);
     }
 
     @Bean
@@ -83,7 +85,7 @@ final class DiscoveryConfiguration {
         }
     }
 
-    /** The first request for a service waits for the cluster, so requests leave the event loop. */
+    /** Until the cache is loaded, requests wait for the cluster, and so leave the event loop. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnReactiveDiscoveryEnabled
     static final class Reactive {
@@ -97,14 +99,18 @@ final class DiscoveryConfiguration {
 
                 @Override
                 public Flux<ServiceInstance> getInstances(String service) {
-                    return Flux.defer(() -> Flux.fromIterable(directory.instances(service)))
-                            .subscribeOn(Schedulers.boundedElastic());
+                    return ask(() -> directory.instances(service));
                 }
 
                 @Override
                 public Flux<String> getServices() {
-                    return Flux.defer(() -> Flux.fromIterable(directory.services()))
-                            .subscribeOn(Schedulers.boundedElastic());
+                    return ask(directory::services);
+                }
+
+                private <T> Flux<T> ask(Supplier<List<T>> request) {
+                    Flux<T> answer = Flux.defer(() -> Flux.fromIterable(request.get()));
+                    return Flux.defer(
+                            () -> directory.isLoaded() ? answer : answer.subscribeOn(Schedulers.boundedElastic()));
                 }
             };
         }

@@ -3,8 +3,10 @@ package io.stele.spring;
 import io.stele.client.Bytes;
 import io.stele.client.SteleClient;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
@@ -13,6 +15,10 @@ final class InstanceRegistry implements ServiceRegistry<Registration> {
     private final SteleClient client;
     private final DiscoveryProperties properties;
     private final Map<String, io.stele.client.recipes.Registration> byKey = new HashMap<>();
+
+    // An instance has a key while it is in service and ready. Neither state overrides the other.
+    private final Set<String> inService = new HashSet<>();
+    private final Set<String> unready = new HashSet<>();
 
     InstanceRegistry(SteleClient client, DiscoveryProperties properties) {
         this.client = client;
@@ -23,6 +29,10 @@ final class InstanceRegistry implements ServiceRegistry<Registration> {
     @Override
     public synchronized void register(Registration instance) {
         Bytes value = Bytes.of(InstanceUrl.format(instance));
+        inService.add(key(instance));
+        if (unready.contains(key(instance))) {
+            return;
+        }
         var existing = byKey.get(key(instance));
         if (existing != null) {
             var unused = existing.update(value);
@@ -36,6 +46,20 @@ final class InstanceRegistry implements ServiceRegistry<Registration> {
 
     @Override
     public synchronized void deregister(Registration instance) {
+        inService.remove(key(instance));
+        removeKey(instance);
+    }
+
+    synchronized void onReadiness(Registration instance, boolean isReady) {
+        if (!isReady) {
+            unready.add(key(instance));
+            removeKey(instance);
+        } else if (unready.remove(key(instance)) && inService.contains(key(instance))) {
+            register(instance);
+        }
+    }
+
+    private void removeKey(Registration instance) {
         var removed = byKey.remove(key(instance));
         if (removed != null) {
             removed.close();
@@ -46,6 +70,7 @@ final class InstanceRegistry implements ServiceRegistry<Registration> {
     public synchronized void close() {
         byKey.values().forEach(io.stele.client.recipes.Registration::close);
         byKey.clear();
+        inService.clear();
     }
 
     @Override

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -13,6 +15,7 @@ import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 
@@ -20,7 +23,10 @@ import org.springframework.core.env.Environment;
  * Registers this application. It is in the last phase, so the key appears after the web server has started and goes
  * before the graceful shutdown begins. Spring Cloud's base class would remove it only after the server has stopped.
  */
-final class SelfRegistration implements AutoServiceRegistration, SmartLifecycle {
+final class SelfRegistration
+        implements AutoServiceRegistration,
+                SmartLifecycle,
+                ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
     private static final Log LOG = LogFactory.getLog(SelfRegistration.class);
     private static final List<String> WILDCARDS = List.of("", "0.0.0.0", "::", "[::]");
 
@@ -29,6 +35,7 @@ final class SelfRegistration implements AutoServiceRegistration, SmartLifecycle 
     private final DiscoveryProperties properties;
     private final Instance instance;
     private volatile boolean isRunning;
+    private boolean isReady;
 
     /** This application. Its port, and thus its default name, are known only once the web server has started. */
     static final class Instance extends DefaultServiceInstance implements Registration {
@@ -63,6 +70,19 @@ final class SelfRegistration implements AutoServiceRegistration, SmartLifecycle 
         this.registry = registry;
         this.properties = properties;
         this.instance = instance;
+        // Only a SpringApplication, which adds this bean, announces that it has become ready.
+        isReady = !properties.followReadiness() || !context.containsBean("springApplicationArguments");
+    }
+
+    @Override
+    public synchronized void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        boolean isOfChild = event.getSource() instanceof ApplicationContext source && !source.equals(context);
+        if (properties.followReadiness() && !isOfChild) {
+            isReady = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+            if (isRunning) {
+                registry.onReadiness(instance, isReady);
+            }
+        }
     }
 
     @Override
@@ -77,10 +97,14 @@ final class SelfRegistration implements AutoServiceRegistration, SmartLifecycle 
         instance.setPort(port);
         instance.setInstanceId(Objects.requireNonNullElse(properties.instanceId(), instance.getHost() + ":" + port));
         context.publishEvent(new InstancePreRegisteredEvent(this, instance));
-        registry.register(instance);
-        isRunning = true;
+        synchronized (this) {
+            registry.onReadiness(instance, isReady);
+            registry.register(instance);
+            isRunning = true;
+        }
         LOG.info("registering " + InstanceUrl.format(instance) + " as " + properties.prefix() + instance.getServiceId()
-                + "/" + instance.getInstanceId());
+                + "/" + instance.getInstanceId()
+                + (properties.followReadiness() ? ", while it is ready for traffic" : ""));
         context.publishEvent(new InstanceRegisteredEvent<>(this, instance));
     }
 

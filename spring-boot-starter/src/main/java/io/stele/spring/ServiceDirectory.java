@@ -1,95 +1,202 @@
 package io.stele.spring;
 
+import io.stele.client.BlockingClient;
 import io.stele.client.Bytes;
+import io.stele.client.ClusterState;
 import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
+import io.stele.client.KvClient;
 import io.stele.client.SteleClient;
-import io.stele.client.recipes.Discovery;
-import java.util.ArrayList;
+import io.stele.client.WatchEvent;
+import io.stele.client.recipes.PrefixCache;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Answers Spring Cloud's discovery clients. From the first request for a service on, a {@link Discovery} follows its
- * instances, so later requests are local and get the last known instances during an outage.
+ * Answers Spring Cloud's discovery clients. From the first request on, one cache follows all services, so later
+ * requests are local and get the last known instances during an outage. Changes are announced by a {@link
+ * HeartbeatEvent}, on which a gateway reloads its routes.
  */
-final class ServiceDirectory implements AutoCloseable {
+final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseable {
     private static final Log LOG = LogFactory.getLog(ServiceDirectory.class);
 
     /** A gateway may take service names from its requests. Further services are read from the cluster each time. */
-    private static final int FOLLOWED_MAX = 1000;
+    private static final int SINGLES_MAX = 1000;
+
+    /** The health check lists the services, and must not wait long for a cluster that has never answered. */
+    private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(1);
 
     private final SteleClient client;
     private final String prefix;
-    private final Map<String, Discovery> followed = new HashMap<>();
+    private final ApplicationEventPublisher events;
+
+    /** The caches of single services. They serve a user who may not read the whole prefix. */
+    private final Map<String, PrefixCache> singles = new HashMap<>();
+
+    private volatile PrefixCache all;
+    private long changeCount;
+    private long announcedCount;
+    private boolean isAnnouncing;
+    private boolean isStarted;
     private boolean isClosed;
 
-    ServiceDirectory(SteleClient client, String prefix) {
+    ServiceDirectory(SteleClient client, String prefix, ApplicationEventPublisher events) {
         this.client = client;
         this.prefix = prefix;
+        this.events = events;
+    }
+
+    /** Whether requests return without waiting for the cluster. */
+    boolean isLoaded() {
+        return isLoaded(all);
+    }
+
+    private static boolean isLoaded(PrefixCache cache) {
+        return cache != null && cache.revision() > 0;
     }
 
     List<ServiceInstance> instances(String service) {
-        Discovery discovery = follow(service);
-        boolean isCurrent = discovery != null && !discovery.isStale();
-        SortedMap<String, Bytes> values = discovery == null ? new TreeMap<>() : discovery.instances();
-        return parse(service, isCurrent || !values.isEmpty() ? values : read(service), false);
+        Bytes folder = Bytes.of(prefix + service + "/");
+        Collection<KeyValue> pairs = cached(folder)
+                .orElseGet(() -> client.blocking()
+                        .get(folder, GetOptions.DEFAULT.withPrefix())
+                        .pairs());
+        return pairs.stream()
+                .filter(pair -> service.equals(serviceOf(pair)))
+                .flatMap(pair -> parse(pair, false).stream())
+                .toList();
     }
 
     List<String> services() {
-        return list(prefix, GetOptions.DEFAULT.withKeysOnly()).stream()
-                .map(pair -> pair.key().utf8().substring(prefix.length()))
-                .filter(rest -> rest.lastIndexOf('/') > 0)
-                .map(rest -> rest.substring(0, rest.lastIndexOf('/')))
+        follow();
+        Collection<KeyValue> pairs = isLoaded()
+                ? all.snapshot().pairs().values()
+                : BlockingClient.await(listing()
+                                .get(
+                                        Bytes.of(prefix),
+                                        GetOptions.DEFAULT.withPrefix().withKeysOnly()))
+                        .pairs();
+        return pairs.stream()
+                .map(this::serviceOf)
+                .filter(service -> !service.isEmpty())
                 .distinct()
                 .toList();
+    }
+
+    private KvClient listing() {
+        return client.clusterState() == ClusterState.CONNECTED
+                ? client.kv()
+                : client.kv().withTimeout(LISTING_TIMEOUT);
+    }
+
+    @Override
+    public synchronized void afterSingletonsInstantiated() {
+        isStarted = true;
+        announceLater();
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        followed.values().forEach(Discovery::close);
-        followed.clear();
-    }
-
-    private synchronized Discovery follow(String service) {
-        if (!followed.containsKey(service) && followed.size() < FOLLOWED_MAX && !isClosed) {
-            followed.put(service, Discovery.start(client, prefix + service, values -> parse(service, values, true)));
+        closeSingles();
+        if (all != null) {
+            all.close();
+            all = null;
         }
-        return followed.get(service);
     }
 
-    private SortedMap<String, Bytes> read(String service) {
-        String folder = prefix + service + "/";
-        SortedMap<String, Bytes> values = new TreeMap<>();
-        list(folder, GetOptions.DEFAULT)
-                .forEach(pair -> values.put(pair.key().utf8().substring(folder.length()), pair.value()));
-        values.keySet().removeIf(name -> name.contains("/"));
-        return values;
+    private synchronized void follow() {
+        if (all == null && !isClosed) {
+            all = PrefixCache.start(client, prefix, this::onChange);
+        }
     }
 
-    private List<KeyValue> list(String folder, GetOptions options) {
-        return client.blocking().get(Bytes.of(folder), options.withPrefix()).pairs();
+    private synchronized Optional<Collection<KeyValue>> cached(Bytes folder) {
+        follow();
+        PrefixCache cache = all;
+        if (isLoaded(cache)) {
+            closeSingles();
+        } else if (!isClosed) {
+            cache = singles.computeIfAbsent(
+                    folder.utf8(),
+                    name -> singles.size() < SINGLES_MAX ? PrefixCache.start(client, name, this::onChange) : null);
+        }
+        return isLoaded(cache)
+                ? Optional.of(cache.snapshot()
+                        .pairs()
+                        .subMap(folder, folder.prefixEnd())
+                        .values())
+                : Optional.empty();
     }
 
-    /** Invalid values are reported when the service changes, and not at each request. */
-    private List<ServiceInstance> parse(String service, SortedMap<String, Bytes> values, boolean reports) {
-        List<ServiceInstance> instances = new ArrayList<>();
-        values.forEach((name, value) -> {
-            try {
-                instances.add(InstanceUrl.parse(service, name, value.utf8()));
-            } catch (IllegalArgumentException e) {
-                if (reports) {
-                    LOG.warn("the instance " + prefix + service + "/" + name + " is left out: " + e.getMessage());
-                }
+    private void closeSingles() {
+        singles.values().forEach(PrefixCache::close);
+        singles.clear();
+    }
+
+    private synchronized void onChange(WatchEvent event) {
+        if (serviceOf(event.pair()).isEmpty()) {
+            return;
+        }
+        if (!event.isDelete()) {
+            var unused = parse(event.pair(), true);
+        }
+        changeCount++;
+        announceLater();
+    }
+
+    /** Listeners may block, so they run in the background, and the changes that come meanwhile are merged. */
+    private synchronized void announceLater() {
+        if (isStarted && !isClosed && !isAnnouncing && announcedCount < changeCount) {
+            isAnnouncing = true;
+            announcedCount = changeCount;
+            HeartbeatEvent heartbeat = new HeartbeatEvent(this, changeCount);
+            client.scheduler().execute(() -> announce(heartbeat));
+        }
+    }
+
+    private void announce(HeartbeatEvent heartbeat) {
+        try {
+            events.publishEvent(heartbeat);
+        } catch (RuntimeException e) {
+            LOG.error("a listener for changes of the services threw", e);
+        } finally {
+            synchronized (this) {
+                isAnnouncing = false;
+                announceLater();
             }
-        });
-        return instances;
+        }
+    }
+
+    /** Empty if the key names no instance. */
+    private String serviceOf(KeyValue pair) {
+        String rest = pair.key().utf8().substring(prefix.length());
+        return rest.substring(0, Math.max(0, rest.lastIndexOf('/')));
+    }
+
+    /** An invalid value is reported when it is written, and not at each request. */
+    private Optional<ServiceInstance> parse(KeyValue pair, boolean reports) {
+        String key = pair.key().utf8();
+        try {
+            return Optional.of(InstanceUrl.parse(
+                    serviceOf(pair),
+                    key.substring(key.lastIndexOf('/') + 1),
+                    pair.value().utf8()));
+        } catch (IllegalArgumentException e) {
+            if (reports) {
+                LOG.warn("the instance " + pair.key() + " is left out: " + e.getMessage());
+            }
+            return Optional.empty();
+        }
     }
 }

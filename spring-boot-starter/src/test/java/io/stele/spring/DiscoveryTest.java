@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -62,7 +64,7 @@ final class DiscoveryTest {
         }
     }
 
-    private static ConfigurableApplicationContext run(EmbeddedStele stele, String... properties) {
+    static ConfigurableApplicationContext run(EmbeddedStele stele, String... properties) {
         return SpringApplication.run(
                 App.class,
                 Stream.concat(
@@ -76,7 +78,7 @@ final class DiscoveryTest {
                         .toArray(String[]::new));
     }
 
-    private static ConfigurableApplicationContext serve(EmbeddedStele stele, String answer) {
+    static ConfigurableApplicationContext serve(EmbeddedStele stele, String answer) {
         return run(
                 stele,
                 "stele.discovery.enabled=true",
@@ -89,7 +91,7 @@ final class DiscoveryTest {
                 "answer=" + answer);
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
+    static void await(BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) {
             Thread.sleep(10);
         }
@@ -141,6 +143,8 @@ final class DiscoveryTest {
                 await(() -> discovery.getInstances("stock").size() == 2);
 
                 stele.stop(0);
+                assertEquals(Set.of("stock", "stock/nested"), Set.copyOf(discovery.getServices()));
+                assertEquals(List.of(), discovery.getInstances("unknown"));
                 assertEquals(List.of(Set.of("a", "b"), Set.of("a", "b")), answers(a));
                 stele.restartStopped();
                 client.blocking().delete("services/stock/" + instance.getInstanceId());
@@ -150,6 +154,27 @@ final class DiscoveryTest {
             }
             await(() -> discovery.getInstances("stock").size() == 1);
             assertEquals(List.of(), discovery.getInstances("unknown"));
+        }
+    }
+
+    @Test
+    void shouldBeListedOnlyWhileReadyAndInService(EmbeddedStele stele, SteleClient client) throws Exception {
+        try (var app = serve(stele, "a")) {
+            InstanceRegistry registry = app.getBean(InstanceRegistry.class);
+            Registration instance = app.getBean(Registration.class);
+            BooleanSupplier isListed = () -> client.blocking()
+                    .value("services/stock/" + instance.getInstanceId())
+                    .isPresent();
+            await(isListed);
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            await(() -> !isListed.getAsBoolean());
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+            await(isListed);
+
+            registry.setStatus(instance, "OUT_OF_SERVICE");
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+            assertEquals("OUT_OF_SERVICE", registry.getStatus(instance));
         }
     }
 

@@ -383,6 +383,15 @@ final class Claim {
         losers.forEach(share -> share.onLost(why, cause));
     }
 
+    /** Ends the claim, and leaves its key to expire. Returns false if it has never had a lease, and so no key. */
+    boolean orphan(String why) {
+        end(why, new LostException(why));
+        if (ownLease != null) {
+            ownLease.stopRenewing();
+        }
+        return ownLease != null;
+    }
+
     // ---- releasing it
 
     /** Gives up a share, and with the last one the key. Returns whether the key still existed. */

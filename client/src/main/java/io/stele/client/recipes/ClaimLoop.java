@@ -2,6 +2,7 @@ package io.stele.client.recipes;
 
 import io.stele.client.ClientView;
 import io.stele.client.Scheduler;
+import java.util.ArrayDeque;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,17 @@ final class ClaimLoop {
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long STOP_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final System.Logger LOG = System.getLogger(ClaimLoop.class.getName());
+
+    /** Older ones are released. They have not been renewed for as many rounds. */
+    private static final int KEPT_MAX = 8;
+
+    /** What becomes of a claim whose round has ended. */
+    enum Handover {
+        /** It is released before the next claim begins. */
+        RELEASE,
+        /** It keeps the key, without renewing it, until a later claim has overwritten that. */
+        OVERWRITE
+    }
 
     /** What a recipe does with one claim. */
     interface Round {
@@ -30,6 +42,7 @@ final class ClaimLoop {
     private final String subject;
     private final Supplier<ClaimRequest> requests;
     private final Round round;
+    private final Handover handover;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private volatile CompletableFuture<String> end = CompletableFuture.completedFuture("not started");
     private volatile boolean isStopped;
@@ -38,10 +51,13 @@ final class ClaimLoop {
     private volatile CompletableFuture<?> step = finished.copy();
 
     // Each step of the loop starts the next, so these need no lock.
+    private final ArrayDeque<Share> kept = new ArrayDeque<>();
+    private long pauseMaxNs;
     private int failureCount;
     private long nextWarningNs;
 
-    ClaimLoop(ClientView client, String subject, Supplier<ClaimRequest> requests, Round round) {
+    ClaimLoop(ClientView client, String subject, Supplier<ClaimRequest> requests, Handover handover, Round round) {
+        this.handover = handover;
         this.client = client;
         this.requests = requests;
         scheduler = client.scheduler();
@@ -80,9 +96,14 @@ final class ClaimLoop {
         return isStopped || client.isClosed();
     }
 
+    private void finish() {
+        var unused = CompletableFuture.allOf(kept.stream().map(Share::release).toArray(CompletableFuture<?>[]::new))
+                .whenComplete((released, retriedLater) -> finished.complete(null));
+    }
+
     private void open() {
         if (isOver()) {
-            finished.complete(null);
+            finish();
             return;
         }
         long startNs = scheduler.nanoTime();
@@ -91,7 +112,10 @@ final class ClaimLoop {
         if (isStopped) {
             own.complete("closed");
         }
-        Share share = Claim.start(requests.get());
+        ClaimRequest request = requests.get();
+        // After an outage the cluster gives a kept claim's lease one more TTL.
+        pauseMaxNs = Math.min(PAUSE_MAX_NS, TimeUnit.SECONDS.toNanos(request.ttl()) / 4);
+        Share share = Claim.start(request);
         var unusedLoss = share.lost.thenAccept(own::complete);
         var unused = CompletableFuture.anyOf(share.claim.placed, own)
                 .thenComposeAsync(first -> own.isDone() ? own : run(share, own), scheduler)
@@ -99,13 +123,28 @@ final class ClaimLoop {
                 .thenCompose(why -> {
                     own.complete(why);
                     failureCount = scheduler.nanoTime() - startNs > PAUSE_MAX_NS ? 0 : failureCount;
-                    return share.release();
+                    return handover == Handover.OVERWRITE ? keep(share, why) : share.release();
                 })
                 .whenCompleteAsync((released, retriedLater) -> again(share.claim, own.join()), scheduler);
     }
 
+    private CompletableFuture<Boolean> keep(Share share, String why) {
+        if (!share.claim.orphan(why)) {
+            return share.release();
+        }
+        kept.add(share);
+        return kept.size() > KEPT_MAX ? kept.remove().release() : CompletableFuture.completedFuture(true);
+    }
+
+    /** The round begins when no write of an earlier claim can undo its own. */
     private CompletableFuture<String> run(Share share, CompletableFuture<String> own) {
-        return round.run(share, own).thenApply(done -> "ended");
+        CompletableFuture<?> fenced = CompletableFuture.completedFuture(null);
+        for (Share earlier = kept.poll(); earlier != null; earlier = kept.poll()) {
+            var unused = earlier.release();
+            fenced = CompletableFuture.allOf(fenced, earlier.claim.over);
+        }
+        return CompletableFuture.anyOf(fenced, own)
+                .thenCompose(first -> own.isDone() ? own : round.run(share, own).thenApply(done -> "ended"));
     }
 
     private <T> CompletableFuture<T> stoppable(CompletableFuture<T> next) {
@@ -116,10 +155,10 @@ final class ClaimLoop {
         return next;
     }
 
-    /** The next claim begins only when no write of the last can overtake it. */
+    /** Unless it overwrites the key, the next claim begins only when no write of the last can overtake it. */
     private void again(Claim last, String why) {
         if (isOver()) {
-            finished.complete(null);
+            finish();
             return;
         }
         long nowNs = scheduler.nanoTime();
@@ -127,11 +166,12 @@ final class ClaimLoop {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
             LOG.log(System.Logger.Level.WARNING, "{0} is retrying with a new lease: {1}", subject, why);
         }
-        long ceilingNs = Math.min(PAUSE_MAX_NS, PAUSE_MIN_NS << Math.min(failureCount++, 10));
+        long ceilingNs = Math.min(pauseMaxNs, PAUSE_MIN_NS << Math.min(failureCount++, 10));
         CompletableFuture<Void> pause = scheduler.delay(scheduler.random(ceilingNs / 2, ceilingNs));
-        var unused = stoppable(CompletableFuture.allOf(pause, last.over)).whenComplete((passed, stopped) -> {
-            pause.cancel(false);
-            open();
-        });
+        var unused = stoppable(handover == Handover.OVERWRITE ? pause : CompletableFuture.allOf(pause, last.over))
+                .whenComplete((passed, stopped) -> {
+                    pause.cancel(false);
+                    open();
+                });
     }
 }

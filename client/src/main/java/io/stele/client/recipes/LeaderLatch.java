@@ -94,7 +94,8 @@ public final class LeaderLatch implements AutoCloseable {
         queue = new WaitQueue(client, Bytes.of(name + "/"));
         ClaimRequest request = ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), Bytes.of(id));
         notifications = new Notifications(client.scheduler(), "the leader latch " + name);
-        loop = new ClaimLoop(client, "the leader latch " + name, () -> request, this::campaign);
+        loop = new ClaimLoop(
+                client, "the leader latch " + name, () -> request, ClaimLoop.Handover.RELEASE, this::campaign);
         ttlNs = ttl.toNanos();
         restoreCount = client.restoreCount();
         restoredNs = client.scheduler().nanoTime() - ttlNs;

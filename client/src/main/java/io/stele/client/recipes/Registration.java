@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the key {@code SERVICE/INSTANCE} in the store for as long as this process runs. It writes the key again, on a
- * new lease if necessary, after an expiry, an outage, a restore, or a change by another client. See {@link Discovery}.
+ * new lease if necessary, after an expiry, an outage, a restore, or a change by another client. A key that has
+ * outlasted an outage moves to the new lease without being deleted. See {@link Discovery}.
  */
 public final class Registration implements AutoCloseable {
     /** Limits the writes of two processes that claim the same key. */
@@ -37,7 +38,12 @@ public final class Registration implements AutoCloseable {
         this.key = key;
         this.value = Objects.requireNonNull(value);
         long seconds = LeaseSession.seconds(ttl);
-        loop = new ClaimLoop(client, "the registration " + key, () -> request(seconds), this::maintain);
+        loop = new ClaimLoop(
+                client,
+                "the registration " + key,
+                () -> request(seconds),
+                ClaimLoop.Handover.OVERWRITE,
+                this::maintain);
         var unused = loop.finished().thenRun(this::failPending);
     }
 
