@@ -5,18 +5,19 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A 64-bit number that many clients change atomically. It is stored in decimal digits, and a missing key counts as 0.
  * Changes have the guarantees of {@link TypedKv#update(Bytes, Object, java.util.function.UnaryOperator)}.
+ * A client stores its concurrent additions in one write.
  */
 public final class Counter {
-    private final TypedKv<Long> numbers;
+    private final KvClient kv;
     private final Bytes key;
 
-    Counter(TypedKv<Long> numbers, Bytes key) {
-        this.numbers = numbers;
+    Counter(KvClient kv, Bytes key) {
+        this.kv = kv;
         this.key = key;
     }
 
     public CompletableFuture<Long> get() {
-        return numbers.get(key).thenApply(number -> number.orElse(0L));
+        return kv.typed(Codec.LONG).get(key).thenApply(number -> number.orElse(0L));
     }
 
     /** Adds 1, and returns the new value. */
@@ -26,6 +27,6 @@ public final class Counter {
 
     /** Returns the new value. Fails with {@link ArithmeticException}, and changes nothing, if it would overflow. */
     public CompletableFuture<Long> add(long delta) {
-        return numbers.update(key, 0L, number -> Math.addExact(number, delta));
+        return kv.add(key, delta);
     }
 }

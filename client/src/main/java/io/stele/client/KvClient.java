@@ -50,7 +50,7 @@ public sealed class KvClient permits NamespacedKv {
 
     /** Returns the counter that is stored under this key. */
     public Counter counter(String key) {
-        return new Counter(typed(Codec.LONG), Bytes.of(key));
+        return new Counter(this, Bytes.of(key));
     }
 
     KvClient with(CallOptions options) {
@@ -64,6 +64,10 @@ public sealed class KvClient permits NamespacedKv {
 
     <R> CompletableFuture<R> update(Bytes key, Function<KeyValue, Update.Change<R>> function) {
         return new Update<>(client, this, client.resolve(callOptions), key, function).start();
+    }
+
+    CompletableFuture<Long> add(Bytes key, long delta) {
+        return Additions.add(client, this, client.resolve(callOptions), key, delta);
     }
 
     /** The indexes of the same key space. */

@@ -94,7 +94,7 @@ public final class TypedKv<T> {
         }
     }
 
-    private Bytes encode(Bytes key, T value) {
+    Bytes encode(Bytes key, T value) {
         try {
             return Bytes.of(codec.encode(Objects.requireNonNull(value, "the value is null")));
         } catch (IOException | RuntimeException e) {

@@ -55,6 +55,10 @@ final class Update<R> {
         deadlineNs = client.scheduler().nanoTime() + options.timeoutNs();
     }
 
+    Function<KeyValue, ?> function() {
+        return function;
+    }
+
     CompletableFuture<R> start() {
         var unused = result.whenComplete((value, failure) -> {
             cancelRequest();

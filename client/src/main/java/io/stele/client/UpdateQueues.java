@@ -12,10 +12,18 @@ final class UpdateQueues {
     /** The first update of each key is running. */
     private final Map<Bytes, LinkedHashSet<Update<?>>> queues = new HashMap<>();
 
+    private final Map<Bytes, Update<?>> lasts = new HashMap<>();
+
+    /** The update that was added last, or null if that has ended. */
+    synchronized Update<?> last(Bytes key) {
+        return lasts.get(key);
+    }
+
     /** Returns whether the update may run now. */
     synchronized boolean add(Bytes key, Update<?> update) {
         LinkedHashSet<Update<?>> queue = queues.computeIfAbsent(key, absent -> new LinkedHashSet<>());
         queue.add(update);
+        lasts.put(key, update);
         return queue.size() == 1;
     }
 
@@ -27,6 +35,7 @@ final class UpdateQueues {
         }
         boolean wasRunning = queue.iterator().next() == update;
         queue.remove(update);
+        lasts.remove(key, update);
         if (queue.isEmpty()) {
             queues.remove(key);
             return null;
