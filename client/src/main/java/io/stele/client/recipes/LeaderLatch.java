@@ -3,7 +3,12 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
+import io.stele.client.GetOptions;
+import io.stele.client.KeyValue;
+import io.stele.transport.codec.SortOrder;
+import io.stele.transport.codec.SortTarget;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +32,14 @@ public final class LeaderLatch implements AutoCloseable {
         /** The term is already invalid. The latch gives up its key, and campaigns again, after this returns. */
         void onRevoked(Term term, String why);
     }
+
+    /**
+     * A process in the election.
+     *
+     * @param id as given to {@link #start}
+     * @param token the fencing token that its term has or will have
+     */
+    public record Participant(String id, long token, boolean isLeader) {}
 
     /** One period as leader. */
     public static final class Term {
@@ -131,6 +144,25 @@ public final class LeaderLatch implements AutoCloseable {
 
     public boolean isLeader() {
         return term().isPresent();
+    }
+
+    /** Reads the leader, followed by those who wait, in their order. A dead process is listed until its TTL ends. */
+    public CompletableFuture<List<Participant>> participants() {
+        GetOptions byAge = GetOptions.DEFAULT.withPrefix().withSort(SortTarget.CREATE, SortOrder.ASCEND);
+        return client.kv()
+                .get(queue.prefix(), byAge)
+                .thenApply(found -> found.pairs().stream()
+                        .map(pair -> participant(pair, pair.equals(found.first())))
+                        .toList());
+    }
+
+    /** Reads the first of the {@link #participants}. To decide whether this process may act, use {@link #term}. */
+    public CompletableFuture<Optional<Participant>> leader() {
+        return queue.first().thenApply(first -> Optional.ofNullable(first).map(pair -> participant(pair, true)));
+    }
+
+    private static Participant participant(KeyValue pair, boolean isLeader) {
+        return new Participant(pair.value().utf8(), pair.createRevision(), isLeader);
     }
 
     /** Steps down and leaves the election. Waits up to three seconds for that, unless the listener calls it. */
