@@ -63,6 +63,10 @@ final class Attempt {
         current.cancel(false);
     }
 
+    synchronized boolean isStopped() {
+        return isStopped;
+    }
+
     synchronized boolean isAbandoned() {
         return isAbandoned;
     }

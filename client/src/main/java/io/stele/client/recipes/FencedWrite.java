@@ -62,7 +62,7 @@ final class FencedWrite<T> {
 
     static UnknownOutcomeException replyLost() {
         return new UnknownOutcomeException(
-                ErrorCode.ABORTED, "the reply to a write was lost, and its keys have changed since");
+                ErrorCode.ABORTED, "the reply to a write was lost, and the keys do not show whether it was applied");
     }
 
     private CompletableFuture<T> repeat(Throwable failure) {

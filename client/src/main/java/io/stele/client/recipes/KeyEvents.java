@@ -4,10 +4,13 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Watch;
 import io.stele.client.WatchEnd;
+import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Waits for a single event. The result is true after an event, and false after a compaction, which may have hidden one.
@@ -24,11 +27,16 @@ final class KeyEvents {
 
     /** The first event that the options select. */
     static CompletableFuture<Boolean> first(ClientView client, Bytes key, WatchOptions options) {
+        return first(client, key, options, event -> true);
+    }
+
+    static CompletableFuture<Boolean> first(
+            ClientView client, Bytes key, WatchOptions options, Predicate<WatchEvent> isAwaited) {
         CompletableFuture<Boolean> happened = new CompletableFuture<>();
         WatchListener listener = new WatchListener() {
             @Override
             public void onEvents(WatchEvents events) {
-                if (!happened.isDone()) {
+                if (!happened.isDone() && events.events().stream().anyMatch(isAwaited)) {
                     client.scheduler().complete(happened, true); // stages may block, and this is the watch thread
                 }
             }
@@ -49,5 +57,12 @@ final class KeyEvents {
             happened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : e);
         }
         return happened;
+    }
+
+    /** Completes like the first of the waits. Its end cancels them all. */
+    static CompletableFuture<?> any(List<? extends CompletableFuture<?>> waits) {
+        CompletableFuture<?> first = CompletableFuture.anyOf(waits.toArray(CompletableFuture<?>[]::new));
+        var unused = first.whenComplete((done, failure) -> waits.forEach(wait -> wait.cancel(false)));
+        return first;
     }
 }

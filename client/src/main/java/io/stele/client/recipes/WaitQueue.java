@@ -14,12 +14,16 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The order of the contenders for a lock or an election, as in etcd: each has a key under a prefix, and the oldest keys
- * hold. A waiter watches only its predecessor, so one release wakes one waiter.
+ * hold. A waiter cannot hold before one of its {@code permits} nearest predecessors has gone, and waits only for
+ * those. So a release wakes at most that many waiters.
  *
  * @param permits how many of the oldest keys hold at once
  * @param ignored a key of the same session that is no obstacle, or null
  */
 record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
+    /** A waiter with more predecessors to watch picks their events from one watch on the prefix. */
+    private static final int WATCHES_MAX = 4;
+
     /** The youngest keys ahead of a contender, as of a revision. */
     record Ahead(List<KeyValue> keys, long revision) {}
 
@@ -58,12 +62,20 @@ record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
         });
     }
 
-    private CompletableFuture<Boolean> departure(Ahead ahead) {
+    private CompletableFuture<?> departure(Ahead ahead) {
         WatchOptions deletions =
                 WatchOptions.DEFAULT.withStartRevision(ahead.revision + 1).withoutPuts();
-        return permits == 1
-                ? KeyEvents.first(client, ahead.keys.get(0).key(), deletions)
-                : KeyEvents.first(client, prefix, deletions.withPrefix()); // any holder may release first
+        List<Bytes> nearest =
+                ahead.keys.stream().limit(permits).map(KeyValue::key).toList();
+        return permits <= WATCHES_MAX
+                ? KeyEvents.any(nearest.stream()
+                        .map(key -> KeyEvents.first(client, key, deletions))
+                        .toList())
+                : KeyEvents.first(
+                        client,
+                        prefix,
+                        deletions.withPrefix(),
+                        event -> nearest.contains(event.pair().key()));
     }
 
     /** Reads the queue and the claim's key at one revision, so a claim whose key has gone never gets its turn. */

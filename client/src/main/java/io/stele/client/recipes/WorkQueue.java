@@ -3,57 +3,63 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
-import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
-import io.stele.client.WatchOptions;
+import io.stele.client.TxnResult;
 import io.stele.transport.codec.CompareResult;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 
 /**
  * A queue for many producers and consumers, ordered by priority and then by age. {@link #take} deletes an item, so it
  * is delivered at most once. {@link #reserve} leaves it in the queue until it is acknowledged, so it is delivered at
  * least once.
  *
- * <pre>
- *   NAME/00007/~REVISION-COUNT-RANDOM     an item of priority 7; the order of the keys is the order of delivery
- *   NAME/00007/RANDOM                     an item put by release 0.4.0 or older, ordered by its create revision
- *   NAME/~reserved/00007/...              on a consumer's lease while it has reserved that item
- * </pre>
+ * <p>The threads of a process should share one object, which lets them wait with a single watch.
  */
 public final class WorkQueue {
     private static final int PRIORITY_MAX = 99_999;
-    private static final int PRIORITY_LENGTH = "00000/".length();
-    private static final Bytes ORDERED = Bytes.of("~");
-    private static final System.Logger LOG = System.getLogger(WorkQueue.class.getName());
+    private static final Duration DELAY_MAX = Duration.ofDays(365);
 
     private final ClientView client;
-    private final Bytes prefix;
-    private final Bytes reservations;
+    private final QueueKeys keys;
+    private final QueueReserver reserver;
+    private final QueueTaker taker;
+    private final long attemptsMax;
 
-    /** Orders the items that are put without waiting for each other, and so read the same revision. */
-    private final AtomicLong putCount = new AtomicLong();
+    /** Orders the items that are put without waiting for each other, and so have the same revision. */
+    private long putCount;
+
+    /** The revision in the key of the latest put. */
+    private CompletableFuture<Long> putRevision = CompletableFuture.completedFuture(0L);
 
     /** An item that no other consumer gets until this one releases it or loses its lease. */
     public static final class Reservation implements AutoCloseable {
         private final KeyValue item;
         private final Share share;
 
-        private Reservation(KeyValue item, Share share) {
+        private final WorkQueue queue;
+
+        /** The release that waits for the lease of its delay, or null. */
+        private CompletableFuture<Void> delayed;
+
+        private Reservation(WorkQueue queue, KeyValue item, Share share) {
+            this.queue = queue;
             this.item = item;
             this.share = share;
+        }
+
+        /**
+         * Returns how often the item has been reserved, starting with 1. A reservation counts even if its consumer died
+         * or gave up before it saw the item. Those of release 0.5.0 do not count.
+         */
+        public long attempts() {
+            return item.version() - 1;
         }
 
         public Bytes item() {
@@ -62,7 +68,7 @@ public final class WorkQueue {
 
         /** Returns a transaction condition that holds only while the item is reserved for this consumer. */
         public Compare isStillReserved() {
-            return share.claim.isOwned();
+            return Compare.modRevision(share.claim.key(), CompareResult.EQUAL, share.claim.revision());
         }
 
         /** Whether the item is believed to be reserved still. See {@link Mutex.Held#isValid}. */
@@ -80,29 +86,105 @@ public final class WorkQueue {
          * the item. In an outage this fails, and is retried in the background until the lease expires.
          */
         public CompletableFuture<Boolean> acknowledge() {
-            return share.release(
-                    true,
-                    new Settlement(
-                            List.of(Op.delete(share.claim.key()), Op.delete(item.key())),
-                            Compare.createRevision(item.key(), CompareResult.EQUAL, 0)));
+            return remove(List.of());
         }
 
-        /** Returns the item to its place in the queue, unless it was acknowledged. */
+        /** Like {@link #acknowledge}, but moves the item to {@link WorkQueue#deadLetters} in the same step. */
+        public CompletableFuture<Boolean> deadLetter() {
+            return remove(List.of(Op.put(queue.keys.deadLetter(item), item.value())));
+        }
+
+        private CompletableFuture<Boolean> remove(List<Op> further) {
+            List<Op> ops = new ArrayList<>(further);
+            ops.add(Op.delete(share.claim.key()));
+            ops.add(Op.delete(item.key()));
+            return share.release(true, new Settlement(ops, QueueKeys.isAbsent(item.key())));
+        }
+
+        /**
+         * Returns the item to its place in the queue, unless it was acknowledged. After its {@linkplain
+         * WorkQueue#withMaxAttempts last attempt} it becomes a dead letter instead.
+         */
         public CompletableFuture<Void> release() {
-            return share.release().thenAccept(wasHeld -> {});
+            return release(Duration.ZERO);
         }
 
-        /** Like {@link #release}, without waiting for the result. */
+        /**
+         * Like {@link #release()}, but no consumer gets the item before the delay has passed. A lease times the delay,
+         * so it is rounded up to whole seconds, and a change of the leader can prolong it. If the call fails, the item
+         * may return at once.
+         */
+        public CompletableFuture<Void> release(Duration delay) {
+            if (delay.isNegative() || delay.compareTo(DELAY_MAX) > 0) {
+                throw new IllegalArgumentException("the delay must be between zero and a year, not " + delay);
+            }
+            if (attempts() >= queue.attemptsMax) {
+                return deadLetter().thenAccept(wasHeld -> {});
+            }
+            CompletableFuture<Void> hidden = delay.isZero() || !isValid() ? null : new CompletableFuture<>();
+            synchronized (this) {
+                if (delayed != null) {
+                    return delayed.copy();
+                }
+                delayed = hidden;
+            }
+            if (hidden == null) {
+                return share.release().thenAccept(wasHeld -> {});
+            }
+            queue.client.beforeClose(() -> {}, hidden);
+            var unused = hide(delay.plusSeconds(1).minusNanos(1).toSeconds()).whenComplete((wasHeld, failure) -> {
+                var unusedRelease = share.release();
+                Failures.settle(hidden, null, Failures.isLeaseGone(failure) ? null : failure); // the delay is over
+            });
+            return hidden.copy();
+        }
+
+        /** Moves the reservation to a lease that is not renewed. */
+        private CompletableFuture<Boolean> hide(long seconds) {
+            Bytes key = share.claim.key();
+            return FencedWrite.send(queue.client, copy -> copy.lease().grant(seconds))
+                    .thenCompose(timer -> {
+                        Op move = Op.put(key, Bytes.EMPTY, PutOptions.DEFAULT.withLease(timer.leaseId()));
+                        return share.release(
+                                true,
+                                new Settlement(
+                                        List.of(move), Compare.lease(key, CompareResult.EQUAL, timer.leaseId())));
+                    });
+        }
+
+        /** Like {@link #release()}, without waiting for the result. */
         @Override
         public void close() {
-            var unused = share.release();
+            var unused = release();
         }
     }
 
     public WorkQueue(ClientView client, String name) {
-        this.client = client;
-        prefix = Bytes.of(name + "/");
-        reservations = prefix.plus("~reserved/");
+        this(new QueueKeys(client, Bytes.of(name + "/")), Long.MAX_VALUE);
+    }
+
+    private WorkQueue(QueueKeys keys, long attemptsMax) {
+        this.keys = keys;
+        this.attemptsMax = attemptsMax;
+        client = keys.client;
+        reserver = new QueueReserver(keys);
+        taker = new QueueTaker(keys);
+    }
+
+    /**
+     * Returns a handle on the same queue that moves an item to {@link #deadLetters} once it has been reserved this many
+     * times without an acknowledgement. The limit is not stored, so give it to every consumer.
+     */
+    public WorkQueue withMaxAttempts(int attempts) {
+        if (attempts < 1) {
+            throw new IllegalArgumentException("attempts must be at least 1, not " + attempts);
+        }
+        return new WorkQueue(keys, attempts);
+    }
+
+    /** Returns the queue of the items that consumers have given up on. They keep their priority and order. */
+    public WorkQueue deadLetters() {
+        return new WorkQueue(new QueueKeys(client, keys.prefix.plus(QueueKeys.DEAD_LETTERS)), Long.MAX_VALUE);
     }
 
     public CompletableFuture<Void> put(Bytes item) {
@@ -114,21 +196,43 @@ public final class WorkQueue {
         if (priority < 0 || priority > PRIORITY_MAX) {
             throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + PRIORITY_MAX);
         }
-        long count = putCount.incrementAndGet();
-        long random = client.scheduler().random(0, Long.MAX_VALUE);
-        // The revision is at least that of every put that has returned, and so above the one in its key.
-        return client.kv().get(prefix).thenCompose(now -> {
-            long revision = now.header().revision();
-            Bytes key =
-                    prefix.plus(String.format(Locale.ROOT, "%05d/~%016x-%012x-%x", priority, revision, count, random));
-            return client.kv()
-                    .txn()
-                    .when(Compare.createRevision(key, CompareResult.EQUAL, 0))
-                    .then(Op.put(key, item))
-                    .commit()
-                    .thenCompose(result ->
-                            result.succeeded() ? CompletableFuture.completedFuture(null) : put(item, priority));
-        });
+        long count;
+        CompletableFuture<Long> earlier;
+        CompletableFuture<Long> revision = new CompletableFuture<>();
+        synchronized (this) {
+            count = ++putCount;
+            earlier = putRevision.isDone() ? CompletableFuture.completedFuture(0L) : putRevision;
+            putRevision = revision;
+        }
+        // The revision is at least that of every put that has returned, and so above the one in its key. Concurrent
+        // reads can be served in any order, so it is also raised to that of the previous call.
+        CompletableFuture<GetResult> read = client.kv().get(keys.prefix);
+        var unused = read.handle(
+                        (now, failure) -> now == null ? 0 : now.header().revision())
+                .thenCombine(earlier, Math::max)
+                .thenAccept(revision::complete);
+        return read.thenCombine(revision, (now, highest) -> keys.newItem(priority, highest, count))
+                .thenCompose(key -> create(key, item))
+                .thenCompose(isNew -> isNew ? CompletableFuture.completedFuture(null) : put(item, priority));
+    }
+
+    /** After a lost reply it only looks for the key: a consumer may have had the item, and would get it again. */
+    private CompletableFuture<Boolean> create(Bytes key, Bytes item) {
+        return FencedWrite.send(
+                client,
+                copy -> copy.isRepeated()
+                        ? copy.kv().get(key).thenApply(found -> {
+                            if (found.first() == null) {
+                                throw FencedWrite.replyLost();
+                            }
+                            return true;
+                        })
+                        : copy.kv()
+                                .txn()
+                                .when(QueueKeys.isAbsent(key))
+                                .then(Op.put(key, item))
+                                .commit()
+                                .thenApply(TxnResult::succeeded));
     }
 
     /**
@@ -136,7 +240,7 @@ public final class WorkQueue {
      * #poll}: after a timed-out {@code get}, the pending call still consumes an item.
      */
     public CompletableFuture<Bytes> take() {
-        return Acquisition.of(client, Acquisition.NO_RETRY, this::remove).start();
+        return Acquisition.of(client, Acquisition.NO_RETRY, taker::take).start();
     }
 
     /**
@@ -145,7 +249,7 @@ public final class WorkQueue {
      * the reply to a removal is lost; after an empty result, that is logged with the item's key.
      */
     public CompletableFuture<Optional<Bytes>> poll(Duration timeout) {
-        return Acquisition.optional(client, WorkQueue::mayRetry, this::remove).start(timeout);
+        return Acquisition.optional(client, QueueTaker::mayRetry, taker::take).start(timeout);
     }
 
     /**
@@ -167,123 +271,14 @@ public final class WorkQueue {
                 .start(timeout);
     }
 
-    private static boolean mayRetry(Throwable failure) {
-        return Failures.isUnavailable(failure) && !Failures.isOutcomeUnknown(failure);
-    }
-
     private CompletableFuture<Reservation> reserve(Attempt attempt, long ttl) {
-        return next(attempt).thenCompose(item -> {
-            attempt.requireActive();
-            Bytes key = reservation(item);
-            Creation creation = id -> client.kv()
-                    .commit(new Op.Txn(
-                            isFree(item),
-                            List.of(Op.put(key, Bytes.EMPTY, PutOptions.DEFAULT.withLease(id)), Op.get(key)),
-                            List.of(Op.get(key))))
-                    .thenApply(result -> new Creation.Created(Claim.lastPair(result), false));
-            Share share = Claim.start(ClaimRequest.onOwnLease(client, ttl, creation, Bytes.EMPTY));
-            return attempt.own(share).thenApply(placed -> new Reservation(item, share));
-        });
-    }
-
-    private CompletableFuture<Bytes> remove(Attempt attempt) {
-        return next(attempt).thenCompose(item -> {
-            attempt.requireActive();
-            Failures.requireOpen(client);
-            return FencedWrite.commitOnce(client, new Op.Txn(isFree(item), List.of(Op.delete(item.key())), List.of()))
-                    .whenComplete((result, failure) -> {
-                        if (Failures.isOutcomeUnknown(failure) && attempt.isAbandoned()) {
-                            warnOfLoss(item, failure);
-                        }
-                    })
-                    .thenCompose(result -> {
-                        if (!result.succeeded()) {
-                            return remove(attempt);
-                        }
-                        attempt.onUndo(() -> putBack(item));
-                        return CompletableFuture.completedFuture(item.value());
+        return reserver.reserve(attempt, ttl).thenCompose(reserved -> {
+            Reservation job = new Reservation(this, reserved.item(), reserved.share());
+            return job.attempts() <= attemptsMax
+                    ? CompletableFuture.completedFuture(job)
+                    : job.deadLetter().thenApply(moved -> {
+                        throw new Claim.LostException("the item's last consumer has not released it");
                     });
         });
-    }
-
-    private Bytes reservation(KeyValue item) {
-        return reservations.plus(item.key().from(prefix.length()));
-    }
-
-    private List<Compare> isFree(KeyValue item) {
-        return List.of(
-                Compare.modRevision(item.key(), CompareResult.EQUAL, item.modRevision()),
-                Compare.createRevision(reservation(item), CompareResult.EQUAL, 0));
-    }
-
-    /** Waits for the first item that is not reserved. Reads the reserved items' keys, but no further ones. */
-    private CompletableFuture<KeyValue> next(Attempt attempt) {
-        attempt.requireActive();
-        GetOptions keys = GetOptions.DEFAULT.withKeysOnly();
-        return client.kv().get(reservations, keys.withPrefix()).thenCompose(taken -> {
-            Set<Bytes> reserved = new HashSet<>();
-            taken.pairs().forEach(pair -> reserved.add(pair.key()));
-            GetOptions head = keys.withLimit(reserved.size() + 1L);
-            WatchOptions changes = WatchOptions.DEFAULT
-                    .withPrefix()
-                    .withStartRevision(taken.header().revision() + 1);
-            return client.kv().get(prefix, head.withRange(reservations)).thenCompose(found -> {
-                KeyValue first = firstFree(found, reserved);
-                return first == null
-                        ? attempt.await(() -> KeyEvents.first(client, prefix, changes))
-                                .thenCompose(changed -> next(attempt))
-                        : oldestLike(first, head, reserved).thenCompose(oldest -> read(attempt, oldest));
-            });
-        });
-    }
-
-    private KeyValue firstFree(GetResult found, Set<Bytes> reserved) {
-        return found.pairs().stream()
-                .filter(pair -> !reserved.contains(reservation(pair)))
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** The keys of older releases come first within a priority, but do not show their age: the server must sort. */
-    private CompletableFuture<KeyValue> oldestLike(KeyValue first, GetOptions head, Set<Bytes> reserved) {
-        Bytes name = first.key().from(prefix.length());
-        if (name.length() > PRIORITY_LENGTH && name.from(PRIORITY_LENGTH).startsWith(ORDERED)) {
-            return CompletableFuture.completedFuture(first);
-        }
-        Bytes priority = prefix.plus(name.utf8().substring(0, name.utf8().lastIndexOf('/') + 1));
-        return client.kv()
-                .get(priority, head.withPrefix().withSort(SortTarget.CREATE, SortOrder.ASCEND))
-                .thenApply(found -> firstFree(found, reserved));
-    }
-
-    private CompletableFuture<KeyValue> read(Attempt attempt, KeyValue candidate) {
-        return candidate == null
-                ? next(attempt)
-                : client.kv()
-                        .get(candidate.key())
-                        .thenCompose(found -> found.first() == null
-                                ? next(attempt)
-                                : CompletableFuture.completedFuture(found.first()));
-    }
-
-    /** The consumer gave up while the item was being removed. */
-    private CompletableFuture<?> putBack(KeyValue item) {
-        Predicate<Throwable> retryOrWarn = failure -> {
-            boolean again = mayRetry(failure) && !client.isClosed(); // a second put could deliver the item twice
-            if (!again) {
-                warnOfLoss(item, failure);
-            }
-            return again;
-        };
-        return new Cleanup<>(client, () -> client.kv().put(item.key(), item.value()), retryOrWarn).first;
-    }
-
-    private static void warnOfLoss(KeyValue item, Throwable failure) {
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "the queue item {0} of revision {1} may have been removed for a consumer that had given up: {2}",
-                item.key(),
-                Long.toString(item.modRevision()),
-                Failures.cause(failure).getMessage());
     }
 }

@@ -1,0 +1,154 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Bytes;
+import io.stele.client.ClientView;
+import io.stele.client.Compare;
+import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
+import io.stele.client.KeyValue;
+import io.stele.client.Op;
+import io.stele.client.WatchOptions;
+import io.stele.transport.codec.CompareResult;
+import io.stele.transport.codec.SortOrder;
+import io.stele.transport.codec.SortTarget;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Names, reads and watches the keys of a {@link WorkQueue}.
+ *
+ * <pre>
+ *   NAME/00007/~REVISION-COUNT-RANDOM   an item of priority 7; the order of the keys is the order of delivery
+ *   NAME/00007/RANDOM                   an item put by release 0.4.0 or older, ordered by its create revision
+ *   NAME/~reserved/00007/...            hides that item: on a consumer's lease, or on one that times a delay
+ *   NAME/~undeliverable/...             the queue of dead letters
+ *   NAME/~waiting/LEASE                 a consumer's ticket: see {@link QueueReserver}
+ * </pre>
+ *
+ * <p>Release 0.5.0 takes every key before {@code ~reserved/} for an item, so other keys must sort after that.
+ */
+final class QueueKeys {
+    static final String DEAD_LETTERS = "~undeliverable/";
+
+    private static final int PRIORITY_LENGTH = "00000/".length();
+    private static final Bytes ORDERED = Bytes.of("~");
+    private static final GetOptions KEYS = GetOptions.DEFAULT.withKeysOnly();
+
+    /** The first items that are not reserved, without their values, and all tickets, oldest first. */
+    record Head(List<KeyValue> free, List<Bytes> tickets, long revision) {}
+
+    final ClientView client;
+    final Bytes prefix;
+    final Bytes tickets;
+
+    private final Bytes reservations;
+
+    /** The number of reservations and tickets at the last read. It sizes the next. */
+    private volatile int busyCount;
+
+    QueueKeys(ClientView client, Bytes prefix) {
+        this.client = client;
+        this.prefix = prefix;
+        reservations = prefix.plus("~reserved/");
+        tickets = prefix.plus("~waiting/");
+    }
+
+    Bytes newItem(int priority, long revision, long count) {
+        long random = client.scheduler().random(0, Long.MAX_VALUE);
+        return prefix.plus(String.format(Locale.ROOT, "%05d/~%016x-%012x-%x", priority, revision, count, random));
+    }
+
+    private Bytes name(KeyValue item) {
+        return item.key().from(prefix.length());
+    }
+
+    Bytes reservation(KeyValue item) {
+        return reservations.plus(name(item));
+    }
+
+    Bytes deadLetter(KeyValue item) {
+        return prefix.plus(DEAD_LETTERS).plus(name(item));
+    }
+
+    boolean isOrderedByKey(KeyValue item) {
+        Bytes name = name(item);
+        return name.length() > PRIORITY_LENGTH && name.from(PRIORITY_LENGTH).startsWith(ORDERED);
+    }
+
+    static Compare isAbsent(Bytes key) {
+        return Compare.createRevision(key, CompareResult.EQUAL, 0);
+    }
+
+    List<Compare> isFree(KeyValue item) {
+        return List.of(
+                Compare.modRevision(item.key(), CompareResult.EQUAL, item.modRevision()), isAbsent(reservation(item)));
+    }
+
+    /** Reads a free item for each ticket and this many more, as far as there are any. */
+    CompletableFuture<Head> read(int count) {
+        GetOptions first = KEYS.withLimit(2L * busyCount + count);
+        return client.kv()
+                .txn()
+                .then(
+                        Op.get(reservations, KEYS.withPrefix()),
+                        Op.get(tickets, KEYS.withPrefix()),
+                        Op.get(prefix, first.withRange(reservations)))
+                .commit()
+                .thenCompose(result -> {
+                    Set<Bytes> reserved = new HashSet<>();
+                    ((GetResult) result.results().get(0)).pairs().forEach(pair -> reserved.add(pair.key()));
+                    List<Bytes> line = ((GetResult) result.results().get(1))
+                            .pairs().stream()
+                                    .sorted(Comparator.comparingLong(KeyValue::createRevision))
+                                    .map(KeyValue::key)
+                                    .toList();
+                    GetResult items = (GetResult) result.results().get(2);
+                    busyCount = reserved.size() + line.size();
+                    List<KeyValue> free = without(reserved, items);
+                    if (items.more() && free.size() < line.size() + count) {
+                        return read(count);
+                    }
+                    long revision = result.header().revision();
+                    if (free.isEmpty() || isOrderedByKey(free.get(0))) {
+                        return CompletableFuture.completedFuture(new Head(
+                                free.stream().takeWhile(this::isOrderedByKey).toList(), line, revision));
+                    }
+                    return oldestLike(free.get(0), first)
+                            .thenApply(found -> without(reserved, found))
+                            .thenCompose(oldest -> oldest.isEmpty()
+                                    ? read(count)
+                                    : CompletableFuture.completedFuture(new Head(oldest, line, revision)));
+                });
+    }
+
+    private List<KeyValue> without(Set<Bytes> reserved, GetResult items) {
+        return items.pairs().stream()
+                .filter(item -> !reserved.contains(reservation(item)))
+                .toList();
+    }
+
+    /** The keys of older releases come first within a priority, but do not show their age: the server must sort. */
+    private CompletableFuture<GetResult> oldestLike(KeyValue item, GetOptions first) {
+        String name = name(item).utf8();
+        Bytes priority = prefix.plus(name.substring(0, name.lastIndexOf('/') + 1));
+        Bytes end = priority.equals(prefix) ? reservations : priority.prefixEnd();
+        return client.kv().get(priority, first.withRange(end).withSort(SortTarget.CREATE, SortOrder.ASCEND));
+    }
+
+    /** Completes when an item may have become free since the read. */
+    CompletableFuture<Boolean> arrival(Head since) {
+        WatchOptions options =
+                WatchOptions.DEFAULT.withRange(reservations.prefixEnd()).withStartRevision(since.revision + 1);
+        return KeyEvents.first(
+                client,
+                prefix,
+                options,
+                event -> event.pair().key().startsWith(reservations)
+                        ? event.isDelete()
+                        : event.pair().version() == 1);
+    }
+}

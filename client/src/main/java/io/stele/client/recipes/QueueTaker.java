@@ -1,0 +1,169 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Bytes;
+import io.stele.client.ClientView;
+import io.stele.client.Compare;
+import io.stele.client.DeleteOptions;
+import io.stele.client.DeleteResult;
+import io.stele.client.KeyValue;
+import io.stele.client.Op;
+import io.stele.client.TxnResult;
+import io.stele.client.recipes.QueueKeys.Head;
+import io.stele.transport.ApiError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Removes the items of a {@link WorkQueue}. After a collision, a transaction names several items and deletes the first
+ * that is left. It writes no ticket, because a consumer of release 0.4.0 would take that for an item.
+ */
+final class QueueTaker {
+    /** Half of the operations that a server allows in a transaction by default. */
+    private static final int CANDIDATES_MAX = 64;
+
+    private static final System.Logger LOG = System.getLogger(WorkQueue.class.getName());
+
+    private final QueueKeys keys;
+    private final ClientView client;
+
+    /** Of this object's calls for which there is no item, one waits in the cluster. */
+    private final Turns idle;
+
+    /** Keeps this object's calls from using up each other's candidates. */
+    private final Turns removals;
+
+    private final AtomicInteger candidateCount = new AtomicInteger(1);
+    private volatile int candidateLimit = CANDIDATES_MAX;
+
+    /** The item is null if none was removed. */
+    private record Round(Head head, KeyValue item) {}
+
+    QueueTaker(QueueKeys keys) {
+        this.keys = keys;
+        client = keys.client;
+        idle = new Turns(client.scheduler(), 1);
+        removals = new Turns(client.scheduler(), CANDIDATES_MAX / 2);
+    }
+
+    static boolean mayRetry(Throwable failure) {
+        return Failures.isUnavailable(failure) && !Failures.isOutcomeUnknown(failure);
+    }
+
+    CompletableFuture<Bytes> take(Attempt attempt) {
+        return idle.with(turn -> take(attempt, turn));
+    }
+
+    private CompletableFuture<Bytes> take(Attempt attempt, Turns.Turn turn) {
+        return removals.with(removal -> removal.take().thenCompose(taken -> round(attempt)))
+                .thenCompose(round -> {
+                    if (round.item != null) {
+                        attempt.onUndo(() -> putBack(round.item));
+                        return CompletableFuture.completedFuture(round.item.value());
+                    }
+                    if (!round.head.free().isEmpty()) {
+                        return take(attempt, turn);
+                    }
+                    CompletableFuture<?> wait = turn.take().isDone()
+                            ? attempt.await(() -> keys.arrival(round.head))
+                            : attempt.await(turn::take)
+                                    .exceptionally(stopped -> null); // a last look, since it has not watched
+                    return wait.thenCompose(woken -> take(attempt, turn));
+                });
+    }
+
+    private CompletableFuture<Round> round(Attempt attempt) {
+        attempt.requireActive();
+        int count = Math.min(candidateCount.get(), candidateLimit);
+        return keys.read(count).thenCompose(head -> {
+            if (head.free().isEmpty()) {
+                return CompletableFuture.completedFuture(new Round(head, null));
+            }
+            attempt.requireActive();
+            Failures.requireOpen(client);
+            KeyValue first = head.free().get(0);
+            List<KeyValue> candidates = head.free().stream()
+                    .limit(head.free().stream().allMatch(keys::isOrderedByKey) ? count : 1)
+                    .toList();
+            return remove(candidates)
+                    .whenComplete((item, failure) -> {
+                        if (Failures.isOutcomeUnknown(failure) && attempt.isAbandoned()) {
+                            warnOfLoss(candidates, failure);
+                        }
+                    })
+                    .thenApply(item -> {
+                        boolean wasAlone = item != null && item.key().equals(first.key());
+                        candidateCount.updateAndGet(last -> wasAlone ? Math.max(1, last / 2) : CANDIDATES_MAX);
+                        return new Round(head, item);
+                    });
+        });
+    }
+
+    /** Returns null if others were first. With several candidates, a second copy would remove a second item. */
+    private CompletableFuture<KeyValue> remove(List<KeyValue> candidates) {
+        if (candidates.size() == 1) {
+            return FencedWrite.commitOnce(client, removal(candidates, 0)).thenApply(QueueTaker::removed);
+        }
+        List<Op> choices = IntStream.range(0, candidates.size())
+                .<Op>mapToObj(i -> removal(candidates, i))
+                .toList();
+        return client.kv()
+                .commit(new Op.Txn(List.of(), choices, List.of()))
+                .thenApply(result -> result.results().stream()
+                        .map(choice -> removed((TxnResult) choice))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null))
+                .exceptionallyCompose(failure -> {
+                    if (!Failures.message(failure).startsWith(ApiError.TOO_MANY_OPERATIONS.text())
+                            || Failures.isOutcomeUnknown(failure)) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    candidateLimit = candidates.size() / 2;
+                    return CompletableFuture.completedFuture(null);
+                });
+    }
+
+    /** Holds for at most one candidate. The comparison of the predecessor spares the server that of the range. */
+    private Op.Txn removal(List<KeyValue> candidates, int index) {
+        KeyValue item = candidates.get(index);
+        List<Compare> compares = new ArrayList<>(keys.isFree(item));
+        if (index > 0) {
+            compares.add(0, QueueKeys.isAbsent(candidates.get(index - 1).key()));
+            compares.add(QueueKeys.isAbsent(candidates.get(0).key()).withRange(item.key()));
+        }
+        return new Op.Txn(compares, List.of(Op.delete(item.key(), DeleteOptions.DEFAULT.withPrevious())), List.of());
+    }
+
+    private static KeyValue removed(TxnResult result) {
+        return result.succeeded()
+                ? ((DeleteResult) result.results().get(0)).previous().get(0)
+                : null;
+    }
+
+    /** The consumer gave up while the item was being removed. */
+    private CompletableFuture<?> putBack(KeyValue item) {
+        Predicate<Throwable> retryOrWarn = failure -> {
+            boolean again = mayRetry(failure) && !client.isClosed(); // a second put could deliver the item twice
+            if (!again) {
+                warnOfLoss(List.of(item), failure);
+            }
+            return again;
+        };
+        return new Cleanup<>(client, () -> client.kv().put(item.key(), item.value()), retryOrWarn).first;
+    }
+
+    private static void warnOfLoss(List<KeyValue> candidates, Throwable failure) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "the queue item {0} of revision {1}{2} may have been removed for a consumer that had given up: {3}",
+                candidates.get(0).key(),
+                Long.toString(candidates.get(0).modRevision()),
+                candidates.size() == 1 ? "" : ", or one of the next " + (candidates.size() - 1) + ",",
+                Failures.cause(failure).getMessage());
+    }
+}
