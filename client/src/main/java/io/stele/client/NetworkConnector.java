@@ -13,7 +13,7 @@ record NetworkConnector(Network network, Scheduler scheduler) implements Connect
                 endpoint.host(),
                 endpoint.port(),
                 endpoint.isTls(),
-                new LinkConnection(network, scheduler, handler, false));
+                new LinkConnection(network, scheduler, handler, network.isEtcd()));
     }
 
     @Override

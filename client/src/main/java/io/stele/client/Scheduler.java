@@ -23,6 +23,11 @@ public interface Scheduler extends Executor {
     /** Blocks the calling thread until the future is complete, normally or not. */
     void await(CompletableFuture<?> future) throws InterruptedException;
 
+    /** Blocks the calling thread like {@link CompletableFuture#join}. */
+    default <T> T join(CompletableFuture<T> future) {
+        return future.join();
+    }
+
     /** Like {@link #await}, but an interrupt only stays set. */
     default void awaitUninterruptibly(CompletableFuture<?> future) {
         boolean wasInterrupted = false;

@@ -10,6 +10,7 @@ import io.stele.client.Bytes;
 import io.stele.client.GetOptions;
 import io.stele.client.PutResult;
 import io.stele.client.SteleClient;
+import io.stele.client.recipes.LeaderLatch;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
 import io.stele.client.recipes.ReadWriteLock;
@@ -168,5 +169,23 @@ final class RecipeRulesTest {
         assertEquals(RecipeException.Reason.CONFLICT, failure.reason());
         assertEquals(5, runs.get());
         assertEquals(Optional.empty(), client.blocking().value("copy"));
+    }
+
+    @Test
+    void shouldTellWhoLeadsAndWhoWaits(SteleClient client) throws Exception {
+        try (LeaderLatch first = LeaderLatch.start(client, "who", "z", Duration.ofMinutes(1))) {
+            Conditions.await(first::isLeader);
+            try (LeaderLatch second = LeaderLatch.start(client, "who", "a", Duration.ofMinutes(1))) {
+                Conditions.await(() -> first.participants().join().size() == 2);
+                var leader = new LeaderLatch.Participant(
+                        "z", first.term().orElseThrow().token(), true);
+                assertEquals(Optional.of(leader), second.leader().join());
+                assertEquals(
+                        List.of("z true", "a false"),
+                        second.participants().join().stream()
+                                .map(one -> one.id() + " " + one.isLeader())
+                                .toList());
+            }
+        }
     }
 }

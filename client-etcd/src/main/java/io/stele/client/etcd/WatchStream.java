@@ -191,7 +191,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private void onCreated(Watcher watcher, WatchResponse response) {
         if (response.getCanceled()) {
             release(watcher);
-            refuse(watcher, new Failure(ErrorCode.INVALID_ARGUMENT, reason(response), true));
+            // This is the only refusal for which etcd's proxy gives no reason.
+            String text = response.getCancelReason().isEmpty() ? "mvcc: watcher range is empty" : reason(response);
+            refuse(watcher, new Failure(ErrorCode.INVALID_ARGUMENT, text, true));
             return;
         }
         long start = watcher.request.getStartRevision();

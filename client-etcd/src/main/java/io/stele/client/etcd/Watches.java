@@ -8,7 +8,6 @@ import io.stele.transport.codec.WatchCanceledReplyEncoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
 import io.stele.transport.codec.WatchFlagsDecoder;
 import io.stele.transport.codec.WatchProgressReplyEncoder;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +25,7 @@ final class Watches {
 
     private final EtcdLink link;
     private final boolean trustsProgress;
-    private final Map<Caller, WatchStream> streams = new HashMap<>();
+    private final Map<Caller, WatchStream> streams = new LinkedHashMap<>();
 
     /** The progress requests that wait, each with the streams that have not answered. */
     private final Map<Exchange, Set<WatchStream>> asking = new LinkedHashMap<>();

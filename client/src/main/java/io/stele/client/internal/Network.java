@@ -49,6 +49,11 @@ public interface Network extends EventLoop {
         void onClosed(String text);
     }
 
+    /** Whether the links lead to etcd, and so promise only what that does. */
+    default boolean isEtcd() {
+        return false;
+    }
+
     /** Starts to connect, and returns at once. */
     void open(String host, int port, boolean isTls, Receiver receiver);
 

@@ -446,8 +446,8 @@ final class Claim {
         var unusedOver = CompletableFuture.allOf(request.after(), removal.over)
                 .thenCompose(removed -> revokeOwnLease())
                 .thenRun(() -> over.complete(null));
-        var unused = removal.first.whenComplete(
-                (existed, failure) -> Failures.settle(result, Boolean.TRUE.equals(existed), failure));
+        var unused = removal.first.whenComplete((existed, failure) ->
+                Failures.settle(result, Boolean.TRUE.equals(existed), Failures.isLeaseGone(failure) ? null : failure));
         return result.copy();
     }
 

@@ -158,9 +158,9 @@ public final class Stm {
                 .succeeded();
     }
 
-    private static <T> T await(CompletableFuture<T> future) {
+    private <T> T await(CompletableFuture<T> future) {
         try {
-            return future.join();
+            return client.scheduler().join(future);
         } catch (CompletionException e) {
             if (e.getCause() instanceof SteleException cause) {
                 throw cause;

@@ -134,7 +134,7 @@ public final class WorkQueue {
             queue.client.beforeClose(() -> {}, hidden);
             var unused = hide(delay.plusSeconds(1).minusNanos(1).toSeconds()).whenComplete((wasHeld, failure) -> {
                 var unusedRelease = share.release();
-                Failures.settle(hidden, null, Failures.isLeaseGone(failure) ? null : failure); // the delay is over
+                Failures.settle(hidden, null, failure);
             });
             return hidden.copy();
         }

@@ -5,8 +5,10 @@ import static io.stele.simulator.recipes.Events.SECOND;
 
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
+import io.stele.client.UnknownOutcomeException;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.RecipeException;
+import io.stele.transport.codec.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -56,6 +58,10 @@ final class App {
             } else {
                 var unused = step.get().whenComplete((done, failure) -> {
                     checkFailure(failure);
+                    events.check(
+                            client.restoreCount() < store.clusterId,
+                            "restore",
+                            () -> process + " reports a restore that did not happen");
                     next(step);
                 });
             }
@@ -67,11 +73,43 @@ final class App {
         events.log(() -> process + " has ended a step: " + cause);
         events.check(
                 cause == null
-                        || cause instanceof SteleException
+                        || (cause instanceof SteleException e && isAllowed(e))
                         || cause instanceof RecipeException
                         || cause instanceof CancellationException,
                 "failure",
                 () -> "a call failed with " + cause + " at " + cause.getStackTrace()[0]);
+    }
+
+    /** A call may fail if its client has closed, its cluster was restored, or a fault has made a request time out. */
+    private boolean isAllowed(SteleException e) {
+        long timeoutNs = client.requestTimeout().toNanos();
+        boolean isTimeout = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.DEADLINE_EXCEEDED;
+        return client.isClosed()
+                || (store.clusterId > 1 && (isTimeout || e.code() == ErrorCode.ABORTED))
+                || (isTimeout && process.wasDisturbed(events.now() - timeoutNs / 2, events.now() - timeoutNs));
+    }
+
+    /** Whether this is the unknown outcome that the manual allows a write without a fence after a broken connection. */
+    boolean isLostReply(Throwable failure) {
+        return cause(failure) instanceof UnknownOutcomeException
+                && !process.isExactlyOnce
+                && process.wasDisturbed(
+                        events.now(), events.now() - client.requestTimeout().toNanos());
+    }
+
+    /** For a call that may fail in that way. Its step then ends as if it had been cancelled. */
+    <T> CompletableFuture<T> unfenced(CompletableFuture<T> call) {
+        return call.exceptionallyCompose(failure ->
+                CompletableFuture.failedFuture(isLostReply(failure) ? new CancellationException() : failure));
+    }
+
+    /** For a call that is documented to wait through outages. */
+    <T> CompletableFuture<T> persistent(CompletableFuture<T> call) {
+        var unused = call.whenComplete((done, failure) -> events.check(
+                !(cause(failure) instanceof SteleException) || client.isClosed(),
+                "failure",
+                () -> "a call that waits through outages failed with " + failure));
+        return call;
     }
 
     static Throwable cause(Throwable failure) {

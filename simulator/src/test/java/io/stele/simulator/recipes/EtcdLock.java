@@ -8,9 +8,12 @@ import io.stele.client.Compare;
 import io.stele.client.GetOptions;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
+import io.stele.client.SteleException;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.simulator.recipes.Holders.Holder;
 import io.stele.transport.codec.CompareResult;
+import io.stele.transport.codec.ErrorCode;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,12 +28,16 @@ record EtcdLock(App app, Holders holders) {
 
     private CompletableFuture<Void> lock(LeaseSession session) {
         Bytes key = Bytes.of(NAME + "/" + Long.toHexString(session.leaseId()));
-        return app.client
-                .kv()
-                .txn()
-                .when(Compare.createRevision(key, CompareResult.EQUAL, 0))
-                .then(Op.put(key, Bytes.EMPTY, PutOptions.DEFAULT.withLease(session.leaseId())))
-                .commit()
+        return app.unfenced(app.client
+                        .kv()
+                        .txn()
+                        .when(Compare.createRevision(key, CompareResult.EQUAL, 0))
+                        .then(Op.put(key, Bytes.EMPTY, PutOptions.DEFAULT.withLease(session.leaseId())))
+                        .commit())
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        App.cause(failure) instanceof SteleException e && e.code() == ErrorCode.NOT_FOUND
+                                ? new CancellationException()
+                                : failure))
                 .thenCompose(put -> awaitTurn(session, key, put.header().revision()));
     }
 

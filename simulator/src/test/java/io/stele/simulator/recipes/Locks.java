@@ -82,7 +82,7 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
         }
         return switch (events.random.nextInt(4)) {
             case 0 -> App.ifPresent(app.impatient(mutex.tryLock()), held -> hold(app, Kind.EXCLUSIVE, held));
-            case 1 -> App.ifPresent(app.timed(mutex::tryLock), held -> hold(app, Kind.EXCLUSIVE, held));
+            case 1 -> App.ifPresent(app.persistent(app.timed(mutex::tryLock)), held -> hold(app, Kind.EXCLUSIVE, held));
             default -> app.impatient(mutex.lock()).thenCompose(held -> hold(app, Kind.EXCLUSIVE, held));
         };
     }
@@ -136,8 +136,10 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
     private CompletableFuture<Void> permit(App app, int permits, Kind kind) {
         DistributedSemaphore semaphore = new DistributedSemaphore(app.client, NAME, permits, app.ttl);
         return events.oneIn(2)
-                ? app.impatient(semaphore.acquire()).thenCompose(permit -> hold(app, kind, permit.held()))
-                : App.ifPresent(app.timed(semaphore::tryAcquire), permit -> hold(app, kind, permit.held()));
+                ? app.impatient(app.persistent(semaphore.acquire()))
+                        .thenCompose(permit -> hold(app, kind, permit.held()))
+                : App.ifPresent(
+                        app.persistent(app.timed(semaphore::tryAcquire)), permit -> hold(app, kind, permit.held()));
     }
 
     private CompletableFuture<Void> latch(App app) {
@@ -199,7 +201,9 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
                 boolean wasHeld = lock.release();
                 events.check(!(wasHeld && wasGone), "release", () -> "release() of " + holder.id() + " returned true");
             }
-        } catch (InterruptedException | SteleException | RecipeException e) {
+        } catch (SteleException | RecipeException e) {
+            app.checkFailure(e);
+        } catch (InterruptedException e) {
             events.log(() -> "the blocking lock threw " + e);
         }
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class PlantedRecipeFaultsTest {
     private static final Path SOURCES = Path.of("../client/src/main/java/io/stele/client");
+    private static final Path ETCD_SOURCES = Path.of("../client-etcd/src/main/java/io/stele/client");
     private static final int SEEDS_MAX = 1000;
 
     /** Replaces a text in a file. Only the seeds of one workload run: those that end in {@code lastDigit}. */
@@ -131,19 +132,96 @@ final class PlantedRecipeFaultsTest {
                 new Fault("a restore goes unnoticed", 0, "History.java", "onRestore.run();", ""));
     }
 
+    /** Each of these removes one safeguard against what etcd and its proxies may do. */
+    @SuppressWarnings("checkstyle:MethodLength") // a table
+    static List<Fault> etcdFaults() {
+        return List.of(
+                new Fault(
+                        "a creation gets another's response",
+                        5,
+                        "etcd/WatchStream.java",
+                        "creating.remove();",
+                        "creating.removeLast();"),
+                new Fault(
+                        "a made-up header is believed",
+                        0,
+                        "etcd/Watches.java",
+                        "header.getClusterId() == 0",
+                        "header == null"),
+                new Fault(
+                        "a lagging member looks like a restore",
+                        0,
+                        "etcd/LeaseCalls.java",
+                        "Math.max(revision, header.getRevision())",
+                        "header.getRevision()"),
+                new Fault(
+                        "an error keeps the proxy's code",
+                        0,
+                        "etcd/Failure.java",
+                        "status.getCode() == Status.Code.UNKNOWN",
+                        "text.isEmpty()"),
+                new Fault(
+                        "a write fails at a GOAWAY",
+                        5,
+                        "etcd/Failure.java",
+                        "UNPROCESSED.matcher(text).lookingAt()",
+                        "text.isEmpty()"),
+                new Fault(
+                        "a fenced write is not repeated",
+                        0,
+                        "recipes/FencedWrite.java",
+                        ".exceptionallyCompose(fenced::repeat)",
+                        ""),
+                new Fault(
+                        "a repeated transaction takes its own write for a conflict",
+                        5,
+                        "recipes/FencedWrite.java",
+                        "copy.isRepeated && !result.succeeded()",
+                        "result == null"),
+                new Fault(
+                        "a repeated acknowledgement returns false",
+                        9,
+                        "recipes/Claim.java",
+                        "isRepeated && wasSettled(result)",
+                        "false"),
+                new Fault(
+                        "concurrent puts lose their order",
+                        9,
+                        "recipes/WorkQueue.java",
+                        "Math::max",
+                        "(own, other) -> own"),
+                new Fault(
+                        "an item is not put back",
+                        9,
+                        "recipes/QueueTaker.java",
+                        "attempt.onUndo(() -> putBack(round.item));",
+                        ""),
+                new Fault("a reservation ignores another", 9, "recipes/QueueReserver.java", "keys.isFree(wanted)", ""));
+    }
+
     @ParameterizedTest
     @MethodSource("faults")
     void shouldFindTheFault(Fault fault, @TempDir Path directory) throws Exception {
+        find(fault, "STELE", directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("etcdFaults")
+    void shouldFindTheFaultOnEtcd(Fault fault, @TempDir Path directory) throws Exception {
+        find(fault, "ETCD", directory);
+    }
+
+    private static void find(Fault fault, String contract, Path directory) throws Exception {
         compile(fault, directory);
         LongUnaryOperator simulation = (LongUnaryOperator) new FaultyClient(directory)
                 .loadClass(RecipeSimulation.class.getName())
-                .getConstructor()
-                .newInstance();
+                .getConstructor(String.class)
+                .newInstance(contract);
         for (long seed = fault.lastDigit; seed < 10L * SEEDS_MAX; seed += 10) {
             try {
                 var unused = simulation.applyAsLong(seed);
             } catch (AssertionError found) {
-                var unusedHash = new RecipeSimulation().applyAsLong(seed); // the fault is the cause
+                var unusedHash = new RecipeSimulation(contract).applyAsLong(seed); // the fault is the cause
                 System.err.append(fault.name + ": seed " + seed + ": " + found.getMessage() + "\n");
                 return;
             }
@@ -153,7 +231,7 @@ final class PlantedRecipeFaultsTest {
 
     /** The text may be wrapped in any way. */
     private static void compile(Fault fault, Path directory) throws IOException {
-        Path original = SOURCES.resolve(fault.file);
+        Path original = (fault.file.startsWith("etcd/") ? ETCD_SOURCES : SOURCES).resolve(fault.file);
         String source = Files.readString(original);
         var text = Pattern.compile(Pattern.quote(fault.text).replace(" ", "\\E\\s*\\Q"))
                 .matcher(source);

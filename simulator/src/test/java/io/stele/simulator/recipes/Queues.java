@@ -1,23 +1,33 @@
 package io.stele.simulator.recipes;
 
 import io.stele.client.Bytes;
+import io.stele.client.SteleException;
+import io.stele.client.UnknownOutcomeException;
 import io.stele.client.recipes.WorkQueue;
 import io.stele.simulator.recipes.Holders.Holder;
 import io.stele.simulator.recipes.Store.Pair;
+import io.stele.transport.codec.ErrorCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Two work queues. The items of one are reserved: none goes unless it was acknowledged, and none stays reserved. Those
  * of the other are taken: none is delivered twice, and none goes before an item whose put had returned before its own
- * began.
+ * began. In the end, each item of both is delivered, is still there, or its possible loss was reported.
  */
 final class Queues implements Workload, Store.Observer {
+    private static final int ATTEMPTS_MAX = 2;
+    private static final String DEAD = "jobs/~undeliverable/";
+
     private final Events events;
     private final Store store;
     private final Holders holders;
@@ -26,6 +36,17 @@ final class Queues implements Workload, Store.Observer {
     private final Set<String> removed = new HashSet<>();
     private final Map<String, Long> putNs = new HashMap<>();
     private final List<CompletableFuture<?>> waits = new ArrayList<>();
+
+    private final Map<String, WorkQueue> sources = new HashMap<>();
+    private final Set<String> stored = new HashSet<>();
+
+    private final Map<String, Integer> reservationCounts = new HashMap<>();
+    private final Map<String, WorkQueue> handles = new HashMap<>();
+
+    /** The application of each poll that has not returned an item. */
+    private final List<App> polls = new ArrayList<>();
+
+    private int unknownCount;
 
     Queues(Events events, Store store, Holders holders) {
         this.events = events;
@@ -36,21 +57,51 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public CompletableFuture<?> step(App app) {
-        WorkQueue jobs = new WorkQueue(app.client, "jobs");
-        WorkQueue mail = new WorkQueue(app.client, "mail");
-        return switch (events.random.nextInt(7)) {
-            case 0, 1 -> put(jobs);
-            case 2 -> app.impatient(limited(jobs.reserve(app.ttl))).thenCompose(job -> work(app, job));
-            case 3 -> App.ifPresent(app.timed(timeout -> jobs.tryReserve(app.ttl, timeout)), job -> work(app, job));
-            case 4, 5 -> put(mail);
-            default -> App.ifPresent(app.timed(mail::poll), this::onTaken);
+        String handle = app.process + "-" + events.random.nextInt(2);
+        WorkQueue jobs = handles.computeIfAbsent(
+                "jobs" + handle, name -> new WorkQueue(app.client, "jobs").withMaxAttempts(ATTEMPTS_MAX));
+        WorkQueue mail = handles.computeIfAbsent("mail" + handle, name -> new WorkQueue(app.client, "mail"));
+        return switch (events.random.nextInt(8)) {
+            case 0, 1 -> several(app, () -> put(app, jobs));
+            case 2 ->
+                several(
+                        app,
+                        () -> app.impatient(app.persistent(limited(jobs.reserve(app.ttl))))
+                                .thenCompose(job -> work(app, job)));
+            case 3 ->
+                App.ifPresent(
+                        app.persistent(app.timed(timeout -> jobs.tryReserve(app.ttl, timeout))), job -> work(app, job));
+            case 4, 5 -> several(app, () -> put(app, mail));
+            default -> several(app, () -> poll(app, mail));
         };
     }
 
+    private CompletableFuture<?> several(App app, Supplier<CompletableFuture<?>> call) {
+        return CompletableFuture.allOf(Stream.generate(call)
+                .limit(1L + events.random.nextInt(3))
+                .map(result -> result.handle((done, failure) -> failure).thenAccept(app::checkFailure))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
     /** An item is the time at which its put began. */
-    private CompletableFuture<Void> put(WorkQueue queue) {
+    private CompletableFuture<Void> put(App app, WorkQueue queue) {
         String item = Long.toString(events.now());
-        return queue.put(Bytes.of(item)).thenRun(() -> putNs.put(item, events.now()));
+        sources.put(item, queue);
+        return app.unfenced(queue.put(Bytes.of(item))).thenRun(() -> {
+            putNs.put(item, events.now());
+            events.check(stored.contains(item), "queue", () -> item + " was never stored");
+        });
+    }
+
+    private CompletableFuture<Void> poll(App app, WorkQueue mail) {
+        polls.add(app);
+        var call = app.timed(mail::poll)
+                .whenComplete((item, failure) ->
+                        unknownCount += App.cause(failure) instanceof UnknownOutcomeException ? 1 : 0);
+        return App.ifPresent(app.unfenced(call), item -> {
+            polls.remove(app);
+            return onTaken(item);
+        });
     }
 
     private CompletableFuture<Void> onTaken(Bytes item) {
@@ -68,17 +119,36 @@ final class Queues implements Workload, Store.Observer {
                 guard,
                 job::isValid,
                 job.lost());
+        String item = job.item().utf8();
+        events.check(
+                job.attempts() <= ATTEMPTS_MAX
+                        && (!store.has(holder.key(), holder.revision())
+                                || job.attempts() == reservationCounts.get(item)),
+                "queue",
+                () -> item + " is in attempt " + job.attempts());
         return holders.use(holder).thenCompose(used -> {
-            if (events.oneIn(3)) {
-                return job.release();
+            if (events.oneIn(4)) {
+                return job.attempts() < ATTEMPTS_MAX ? job.release() : app.unfenced(job.release());
             }
-            String item = job.item().utf8();
+            if (events.oneIn(4)) {
+                return app.unfenced(job.release(Duration.ofSeconds(1)));
+            }
             acknowledged.add(item);
+
             return job.acknowledge()
+                    .exceptionallyCompose(
+                            failure -> { // the reply is lost for good once the lease may have ended
+                                CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
+                                return App.cause(failure) instanceof SteleException e && e.code() == ErrorCode.ABORTED
+                                        ? app.unfenced(failed)
+                                        : failed;
+                            })
                     .thenAccept(isDone -> events.check(
-                            !isDone || (removed.contains(item) && taken.add(item)),
+                            isDone
+                                    ? removed.contains(item) && taken.add(item)
+                                    : !removed.contains(item) || reservationCounts.get(item) > job.attempts(),
                             "queue",
-                            () -> item + " was acknowledged twice, or in vain"));
+                            () -> item + " was acknowledged twice, in vain, or without saying so"));
         });
     }
 
@@ -88,12 +158,44 @@ final class Queues implements Workload, Store.Observer {
     }
 
     @Override
+    public void onPut(Pair pair) {
+        if (!mayStay(pair.key()) || pair.key().startsWith(DEAD) || pair.key().equals("data")) {
+            return;
+        }
+        if (!stored.add(pair.value())) {
+            reservationCounts.merge(pair.value(), 1, Integer::sum);
+            return;
+        }
+        for (Pair other : store.under(pair.key().substring(0, "jobs/0".length()))) {
+            events.check(
+                    !sources.get(pair.value()).equals(sources.get(other.value()))
+                            || Integer.signum(pair.key().compareTo(other.key()))
+                                    == Long.compare(Long.parseLong(pair.value()), Long.parseLong(other.value())),
+                    "queue",
+                    () -> pair + " and " + other + " are not in the order of their calls");
+        }
+    }
+
+    @Override
+    public void checkEnd(int warningCount) {
+        Set<String> missing = new TreeSet<>(stored);
+        missing.removeAll(taken);
+        missing.removeAll(acknowledged);
+        store.keys.values().forEach(pair -> missing.remove(pair.value()));
+        long killedCount = polls.stream().filter(app -> app.process.isDead).count();
+        events.check(
+                missing.size() <= unknownCount + warningCount + killedCount, "queue", () -> missing + " were dropped");
+    }
+
+    @Override
     public void onDelete(Pair pair, boolean isByOperator) {
         if (!mayStay(pair.key()) || !removed.add(pair.value())) {
             return;
         }
         if (pair.key().startsWith("jobs/")) {
-            events.check(acknowledged.contains(pair.value()), "queue", () -> pair + " went unacknowledged");
+            boolean isDead = reservationCounts.get(pair.value()) >= ATTEMPTS_MAX
+                    && store.keys.containsKey(pair.key().replace("jobs/", DEAD));
+            events.check(isDead || acknowledged.contains(pair.value()), "queue", () -> pair + " went unacknowledged");
             return;
         }
         for (Pair other : store.under("mail/")) {
@@ -112,7 +214,7 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public boolean mayStay(String key) {
-        return !key.contains("~reserved");
+        return !key.contains("~reserved") && !key.contains("~waiting");
     }
 
     @Override

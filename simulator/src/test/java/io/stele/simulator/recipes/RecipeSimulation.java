@@ -6,6 +6,8 @@ import static io.stele.simulator.recipes.Events.SECOND;
 import io.stele.client.recipes.DistributedSemaphore;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
+import io.stele.client.recipes.WorkQueue;
+import io.stele.simulator.recipes.SimProcess.Contract;
 import io.stele.simulator.recipes.Store.Pair;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,11 +33,26 @@ public final class RecipeSimulation implements LongUnaryOperator {
     private static final long FAULTS_NS = 2 * SECOND;
     private static final Logger CLIENT_LOG = Logger.getLogger("io.stele.client");
 
+    private static final Logger QUEUE_LOG = Logger.getLogger(WorkQueue.class.getName());
+
+    private final Contract contract;
+
+    /** Takes the name of a {@link Contract}, because the caller may have another class loader. */
+    public RecipeSimulation(String contract) {
+        this.contract = Contract.valueOf(contract);
+    }
+
     /** Runs a seed and returns a hash of the run. A violation is an {@link AssertionError} that names its rule. */
     @Override
     public long applyAsLong(long seed) {
         CLIENT_LOG.setLevel(Level.OFF);
-        return new Run(seed).run();
+        Run run = new Run(seed, contract);
+        QUEUE_LOG.setLevel(Level.WARNING);
+        QUEUE_LOG.setFilter(warning -> {
+            run.warningCount++;
+            return false;
+        });
+        return run.run();
     }
 
     private static final class Run {
@@ -44,22 +61,27 @@ public final class RecipeSimulation implements LongUnaryOperator {
         private final Workload workload;
         private final List<App> apps = new ArrayList<>();
         private final int faultPeriod;
+        private final Contract contract;
 
         /** The application whose blocking call the simulation's thread is in, which must not be killed. */
         private App blocked;
 
         private boolean hasFaults = true;
 
-        Run(long seed) {
+        private int warningCount;
+
+        Run(long seed, Contract contract) {
+            this.contract = contract;
             events = new Events(seed);
             store = new Store(events);
             Holders holders = new Holders(events, store);
             WriteOrder order = new WriteOrder(events, store);
             workload = switch ((int) (seed % 10)) {
-                case 0, 5 -> new Locks(events, store, holders, order, Locks.Use.MUTEX);
+                case 0 -> new Locks(events, store, holders, order, Locks.Use.MUTEX);
                 case 1 -> new Locks(events, store, holders, order, Locks.Use.ELECTION);
                 case 3 -> new Locks(events, store, holders, order, Locks.Use.READ_WRITE);
                 case 4 -> new Locks(events, store, holders, order, Locks.Use.SEMAPHORE);
+                case 5 -> new Views(events, store);
                 case 7 -> new Barriers(events, store);
                 case 8 -> new Values(events, store, order);
                 case 9 -> new Queues(events, store, holders);
@@ -86,13 +108,15 @@ public final class RecipeSimulation implements LongUnaryOperator {
             hasFaults = false;
             finishCalls();
             checkLeftovers();
+            events.runUntil(() -> false, 3 * SECOND); // for a request that is being repeated
+            workload.checkEnd(warningCount);
             apps.stream().filter(Run::isRunning).toList().forEach(this::closeAtRest);
             expect("leftovers", 10, () -> threadCount() == 0, () -> threadCount() + " threads outlive their clients");
             return events.hash();
         }
 
         private void start() {
-            App app = new App(events, store, new SimProcess(events, store, "p" + apps.size(), faultPeriod));
+            App app = new App(events, store, new SimProcess(events, store, "p" + apps.size(), faultPeriod, contract));
             apps.add(app);
             for (int i = 1 + events.random.nextInt(3); i > 0; i--) {
                 app.repeat(() -> workload.step(app));

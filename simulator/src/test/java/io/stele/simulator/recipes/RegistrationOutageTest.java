@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
 import io.stele.client.recipes.Registration;
+import io.stele.simulator.recipes.SimProcess.Contract;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ final class RegistrationOutageTest {
         for (long seed = 1; seed <= 20; seed++) {
             Events events = new Events(seed);
             Store store = new Store(events);
-            SimProcess process = new SimProcess(events, store, "p", 0);
+            SimProcess process = new SimProcess(events, store, "p", 0, seed % 2 == 0 ? Contract.ETCD : Contract.STELE);
             Registration registration =
                     Registration.start(process.client, "web", "a", Bytes.EMPTY, Duration.ofSeconds(3));
             events.runUntil(registration::isRegistered);

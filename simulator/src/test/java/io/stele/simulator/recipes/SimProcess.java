@@ -5,16 +5,30 @@ import static io.stele.simulator.recipes.Events.MS;
 import io.stele.client.Scheduler;
 import io.stele.client.SimulatedContext;
 import io.stele.client.SteleClient;
+import io.stele.client.etcd.SimulatedConnection;
 import io.stele.client.internal.Network;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** An application's process with one real client. It can be paused, cut off and killed. */
 final class SimProcess implements Scheduler {
+    /** What the server promises. */
+    enum Contract {
+        STELE,
+        /** What etcd and its proxies have in common: see {@link GrpcWire}. */
+        ETCD
+    }
+
+    /** The longest pause before the client connects again, and its handshake. */
+    private static final long RECONNECT_NS = 1300 * MS;
+
     final SteleClient client;
+    final Contract contract;
     final long latencyNs;
 
     /** Whether the cluster deduplicates the client's writes. If not, the recipes have only what etcd offers. */
@@ -34,22 +48,35 @@ final class SimProcess implements Scheduler {
     private final Store store;
     private final String name;
     private final List<Loop> loops = new ArrayList<>();
+    private final TreeMap<Long, Long> faultsNs = new TreeMap<>();
     private long cutOffNs;
     private int timerCount;
     private boolean isEnteringClose;
 
-    SimProcess(Events events, Store store, String name, int faultPeriod) {
+    SimProcess(Events events, Store store, String name, int faultPeriod, Contract contract) {
+        this(events, store, name, faultPeriod, contract, true);
+    }
+
+    /** A process with the client's default settings, on a fast network without faults. */
+    SimProcess(Events events, Store store, String name) {
+        this(events, store, name, 0, Contract.STELE, false);
+    }
+
+    private SimProcess(Events events, Store store, String name, int faultPeriod, Contract contract, boolean isVaried) {
+        this.contract = contract;
         this.events = events;
         this.store = store;
         this.name = name;
         this.faultPeriod = faultPeriod;
-        latencyNs = events.oneIn(4) ? 15 * MS : MS;
-        isExactlyOnce = events.oneIn(2);
-        var context = SimulatedContext.on(this, this::newLoop)
-                .endpoints(events.oneIn(3) ? "127.0.0.1:2379,127.0.0.2:2379" : "127.0.0.1:2379")
-                .requestTimeout(Duration.ofMillis(events.oneIn(3) ? 2000 : 400))
-                .inFlightMax(events.oneIn(8) ? 4 : 32);
-        client = SteleClient.connect(isExactlyOnce ? context : context.exactlyOnce(false));
+        latencyNs = isVaried && events.oneIn(4) ? 15 * MS : MS;
+        isExactlyOnce = !isVaried || (contract == Contract.STELE && events.oneIn(2));
+        var context = SimulatedContext.on(this, this::newLoop);
+        if (isVaried) {
+            context.endpoints(events.oneIn(3) ? "127.0.0.1:2379,127.0.0.2:2379" : "127.0.0.1:2379")
+                    .requestTimeout(Duration.ofMillis(events.oneIn(3) ? 2000 : 400))
+                    .inFlightMax(events.oneIn(8) ? 4 : 32);
+        }
+        client = SteleClient.connect(isExactlyOnce || contract == Contract.ETCD ? context : context.exactlyOnce(false));
     }
 
     private Loop newLoop() {
@@ -77,7 +104,15 @@ final class SimProcess implements Scheduler {
     }
 
     void disturbUntil(long endNs) {
+        faultsNs.put(events.now(), endNs);
         disturbedNs = Math.max(disturbedNs, endNs);
+    }
+
+    /** Whether a fault that began before one time could still hold a request up at another. */
+    boolean wasDisturbed(long beganBeforeNs, long atNs) {
+        return Stream.of(faultsNs, store.outagesNs)
+                .flatMap(faults -> faults.headMap(beganBeforeNs).values().stream())
+                .anyMatch(endNs -> endNs + RECONNECT_NS >= atNs);
     }
 
     void pause(long durationNs) {
@@ -88,7 +123,7 @@ final class SimProcess implements Scheduler {
     void cutOff(long durationNs) {
         cutOffNs = Math.max(cutOffNs, events.now() + durationNs);
         disturbUntil(cutOffNs);
-        loops.forEach(loop -> loop.wires.forEach(Wire::reset));
+        loops.forEach(loop -> loop.wires.forEach(Cable::reset));
     }
 
     boolean isCutOff() {
@@ -97,7 +132,7 @@ final class SimProcess implements Scheduler {
 
     void kill() {
         isDead = true;
-        loops.forEach(loop -> loop.wires.forEach(Wire::cut));
+        loops.forEach(loop -> loop.wires.forEach(Cable::cut));
     }
 
     /** What would keep a thread of the client alive. */
@@ -168,15 +203,32 @@ final class SimProcess implements Scheduler {
         events.runUntil(() -> future.isDone() || isDead);
     }
 
+    @Override
+    public <T> T join(CompletableFuture<T> future) {
+        events.runUntil(future::isDone);
+        return future.join();
+    }
+
     /** One network thread. */
     final class Loop implements Network {
-        final List<Wire> wires = new ArrayList<>();
+        final List<Cable> wires = new ArrayList<>();
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        private final List<Link> links = new ArrayList<>();
         private boolean isClosed;
 
         @Override
         public void open(String host, int port, boolean isTls, Receiver receiver) {
-            wires.add(new Wire(events, store, SimProcess.this, this, receiver));
+            if (isEtcd()) {
+                links.add(SimulatedConnection.open(
+                        () -> new GrpcWire(events, store, SimProcess.this, this), this, receiver));
+            } else {
+                wires.add(new Wire(events, store, SimProcess.this, this, receiver));
+            }
+        }
+
+        @Override
+        public boolean isEtcd() {
+            return contract == Contract.ETCD;
         }
 
         @Override
@@ -211,7 +263,8 @@ final class SimProcess implements Scheduler {
                 runNext();
             }
             isClosed = true;
-            List.copyOf(wires).forEach(Wire::close);
+            List.copyOf(links).forEach(Link::close);
+            List.copyOf(wires).forEach(Cable::close);
         }
     }
 }

@@ -47,9 +47,18 @@ final class Store implements ChangeListener {
     private record Backup(SimDisk disk, TreeMap<String, Pair> keys, long revision) {}
 
     final List<Observer> observers = new ArrayList<>();
-    final List<Wire> wires = new ArrayList<>();
+    final List<Cable> wires = new ArrayList<>();
     TreeMap<String, Pair> keys = new TreeMap<>();
     long clusterId = 1;
+
+    /** The requests in Stele's protocol, without the periodic ones. */
+    long requestCount;
+
+    /** The revision of the change that the observers receive. */
+    long changeRevision;
+
+    /** The start and the end of each outage. */
+    final TreeMap<Long, Long> outagesNs = new TreeMap<>();
 
     /** When the node was last down. */
     long downNs;
@@ -120,11 +129,12 @@ final class Store implements ChangeListener {
                 node.machine().reads().history().read(revision + 1, 0, Integer.MAX_VALUE, this);
             }
         }
-        wires.removeIf(Wire::collectReplies);
+        wires.removeIf(Cable::collectReplies);
     }
 
     @Override
     public boolean onChange(long main, int sub, RevisionView change) {
+        changeRevision = main;
         String key = text(change.buffer(), change.keyOffset(), change.keyLength());
         if (change.isTombstone()) {
             Pair before = keys.remove(key);
@@ -164,12 +174,20 @@ final class Store implements ChangeListener {
         return ids;
     }
 
+    long revision() {
+        return revision;
+    }
+
+    long entryCount() {
+        return node.machine().appliedIndex();
+    }
+
     long leasesGranted() {
         return node.machine().counts().leasesGranted;
     }
 
     long watchCount() {
-        return wires.stream().mapToLong(Wire::watchCount).sum();
+        return wires.stream().mapToLong(Cable::watchCount).sum();
     }
 
     // ---- the operator
@@ -205,12 +223,12 @@ final class Store implements ChangeListener {
 
     /** To its clients a restart is a failover: connections break, the term rises, and each lease gets its TTL anew. */
     void failOver(long outageNs) {
-        stop();
+        stop(outageNs);
         events.after(outageNs, this::boot);
     }
 
     void restore(long outageNs) {
-        stop();
+        stop(outageNs);
         List<Pair> before = List.copyOf(keys.values());
         disk = backup.disk.copy();
         keys = new TreeMap<>(backup.keys);
@@ -220,11 +238,12 @@ final class Store implements ChangeListener {
         events.after(outageNs, this::boot);
     }
 
-    private void stop() {
+    private void stop(long outageNs) {
+        outagesNs.put(events.now(), events.now() + outageNs);
         events.log(() -> "store stops");
         node = null;
         disk.kill();
-        wires.forEach(Wire::onServerGone);
+        wires.forEach(Cable::onServerGone);
         wires.clear();
     }
 }

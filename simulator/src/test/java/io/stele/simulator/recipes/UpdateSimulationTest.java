@@ -8,6 +8,7 @@ import io.stele.client.Codec;
 import io.stele.client.KvClient;
 import io.stele.client.Outcome;
 import io.stele.client.SteleException;
+import io.stele.simulator.recipes.SimProcess.Contract;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,7 +62,8 @@ final class UpdateSimulationTest {
         void run() {
             int faultPeriod = new int[] {0, 10, 30, 100}[events.random.nextInt(4)];
             for (int i = 0; i < 4; i++) {
-                SimProcess process = new SimProcess(events, store, "p" + i, faultPeriod);
+                SimProcess process =
+                        new SimProcess(events, store, "p" + i, faultPeriod, i == 0 ? Contract.ETCD : Contract.STELE);
                 for (int call = 0; call < 30; call++) {
                     process.after(events.random.nextInt(10) * 200L * MS, () -> update(process));
                 }

@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * One connection. As with TCP, each direction keeps its order, and what a client has sent may still arrive after it has
  * closed the connection. So requests overtake each other across connections.
  */
-final class Wire implements Network.Link {
+final class Wire implements Network.Link, Cable {
     private static final long STALL_NS_MAX = 3000 * MS;
 
     private final Events events;
@@ -67,6 +67,7 @@ final class Wire implements Network.Link {
         if (templateId == PingRequestDecoder.TEMPLATE_ID) {
             return; // the transport would answer it, and the watches' progress replies show life too
         }
+        store.requestCount += isUpkeep(templateId) ? 0 : 1;
         requestNs = Math.max(requestNs, events.now() + latency());
         boolean isDropped = process.drawsFault() && injectFault();
         events.log(() -> process + " sends " + MessageTable.name(templateId) + ", due at " + requestNs / 1000);
@@ -77,6 +78,10 @@ final class Wire implements Network.Link {
                 }
             });
         }
+    }
+
+    private static boolean isUpkeep(int templateId) {
+        return MessageTable.name(templateId).matches("(LeaseKeepAlive|WatchProgress).*");
     }
 
     /** Returns whether the request is dropped. */
@@ -99,13 +104,13 @@ final class Wire implements Network.Link {
         return kind == 4;
     }
 
-    /** Breaks the connection at the client's end. */
-    void reset() {
+    @Override
+    public void reset() {
         loop.execute(() -> end("connection reset"));
     }
 
-    /** Returns true once the server's end is closed. */
-    boolean collectReplies() {
+    @Override
+    public boolean collectReplies() {
         if (server == null) {
             return true;
         }
@@ -133,12 +138,13 @@ final class Wire implements Network.Link {
         }
     }
 
-    /** The watches that the node has for this connection. */
-    int watchCount() {
+    @Override
+    public int watchCount() {
         return server == null ? 0 : watchIds.size();
     }
 
-    void onServerGone() {
+    @Override
+    public void onServerGone() {
         server = null;
         toClient(() -> end("connection closed by the server"));
     }
@@ -173,7 +179,8 @@ final class Wire implements Network.Link {
         }
     }
 
-    void cut() {
+    @Override
+    public void cut() {
         if (server != null) {
             server.cut();
             server = null;

@@ -13,6 +13,9 @@ interface Workload {
     /** Ends the waits that only another step would end. Called repeatedly once the applications stop. */
     default void drain() {}
 
+    /** Checks the final state. {@code warningCount}: how often a client has logged that it may have lost an item. */
+    default void checkEnd(int warningCount) {}
+
     /** Whether a key may stay at the end. */
     default boolean mayStay(String key) {
         return key.equals("data");

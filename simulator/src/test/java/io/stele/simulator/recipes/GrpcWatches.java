@@ -1,0 +1,147 @@
+package io.stele.simulator.recipes;
+
+import com.google.protobuf.ByteString;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.gateway.etcdserverpb.WatchCreateRequest;
+import io.stele.gateway.etcdserverpb.WatchRequest;
+import io.stele.gateway.etcdserverpb.WatchResponse;
+import io.stele.gateway.mvccpb.Event;
+import io.stele.gateway.node.RequestWriter;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.WatchCanceledReplyDecoder;
+import io.stele.transport.codec.WatchCreatedReplyDecoder;
+import io.stele.transport.codec.WatchEventDecoder;
+import io.stele.transport.codec.WatchEventsDecoder;
+import io.stele.transport.codec.WatchProgressReplyDecoder;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The watch streams of a {@link GrpcWire}. Like etcd's proxy, they may answer creations in any order and with the start
+ * revision for a header, and ignore progress requests.
+ */
+final class GrpcWatches {
+    private final GrpcWire wire;
+    private final Map<Long, GrpcWire.Call<?, ?>> streams = new TreeMap<>();
+    private long lastId;
+
+    GrpcWatches(GrpcWire wire) {
+        this.wire = wire;
+    }
+
+    int count() {
+        return streams.size();
+    }
+
+    void serve(GrpcWire.Call<?, ?> call, WatchRequest request) {
+        if (request.hasCreateRequest()) {
+            WatchCreateRequest create =
+                    request.getCreateRequest().toBuilder().setWatchId(++lastId).build();
+            streams.put(lastId, call);
+            if (wire.isProxy) {
+                wire.events.after(wire.events.duration(wire.latency()), () -> create(call, create));
+            } else {
+                create(call, create);
+            }
+        } else if (request.hasCancelRequest()) {
+            cancel(call, request.getCancelRequest().getWatchId());
+        } else if (!wire.isProxy) {
+            wire.ask(call, new RequestWriter().watchProgress(), reply -> {
+                WatchProgressReplyDecoder progress = reply.decode(new WatchProgressReplyDecoder());
+                if (progress.synced() != 0) {
+                    call.respond(response(-1, progress.revision()).build());
+                }
+            });
+        }
+    }
+
+    private void create(GrpcWire.Call<?, ?> call, WatchCreateRequest create) {
+        if (!streams.containsKey(create.getWatchId())) {
+            return;
+        }
+        wire.ask(call, new RequestWriter().watchCreate(create, false), reply -> {
+            boolean isCreated = reply.templateId() == WatchCreatedReplyDecoder.TEMPLATE_ID;
+            WatchResponse.Builder created = response(
+                            create.getWatchId(),
+                            isCreated
+                                    ? reply.decode(new WatchCreatedReplyDecoder())
+                                            .revision()
+                                    : 1)
+                    .setCreated(true);
+            if (wire.isProxy && create.getStartRevision() > 0 && wire.events.oneIn(2)) {
+                created.setHeader(ResponseHeader.newBuilder().setRevision(create.getStartRevision()));
+            }
+            call.respond(created.build());
+            if (!isCreated) {
+                onPushed(reply);
+            }
+        });
+    }
+
+    private void cancel(GrpcWire.Call<?, ?> call, long id) {
+        if (streams.remove(id, call)) {
+            wire.ask(
+                    call,
+                    new RequestWriter().watchCancel(id),
+                    reply -> call.respond(response(id, 0).setCanceled(true).build()));
+        }
+    }
+
+    void onEnded(GrpcWire.Call<?, ?> call) {
+        List.copyOf(streams.keySet()).forEach(id -> cancel(call, id));
+    }
+
+    void onPushed(MessageSequence frame) {
+        if (frame.templateId() == WatchCanceledReplyDecoder.TEMPLATE_ID) {
+            WatchCanceledReplyDecoder end = frame.decode(new WatchCanceledReplyDecoder());
+            push(response(end.watchId(), 0)
+                    .setCanceled(true)
+                    .setCompactRevision(end.compactRevision())
+                    .setCancelReason(end.reason()));
+        } else if (frame.templateId() == WatchEventsDecoder.TEMPLATE_ID) {
+            WatchEventsDecoder head = frame.decode(new WatchEventsDecoder());
+            WatchResponse.Builder response = response(0, head.revision()).setFragment(head.fragment() != 0);
+            UnsafeBuffer ids = new UnsafeBuffer();
+            head.wrapWatchIds(ids);
+            for (long left = head.eventCount(); left > 0; left--) {
+                response.addEvents(nextEvent(frame));
+            }
+            for (int at = 0; at < ids.capacity(); at += Long.BYTES) {
+                push(response.setWatchId(ids.getLong(at, ByteOrder.LITTLE_ENDIAN)));
+            }
+        }
+    }
+
+    private Event.Builder nextEvent(MessageSequence frame) {
+        frame.next(WatchEventDecoder.TEMPLATE_ID);
+        WatchEventDecoder change = frame.decode(new WatchEventDecoder());
+        byte[] key = new byte[change.keyLength()];
+        change.getKey(key, 0, key.length);
+        byte[] value = new byte[change.valueLength()];
+        change.getValue(value, 0, value.length);
+        Event.Builder event =
+                Event.newBuilder().setType(change.flags().deleted() ? Event.EventType.DELETE : Event.EventType.PUT);
+        event.getKvBuilder()
+                .setKey(ByteString.copyFrom(key))
+                .setValue(ByteString.copyFrom(value))
+                .setCreateRevision(change.createRevision())
+                .setModRevision(change.modRevision())
+                .setVersion(change.version())
+                .setLease(change.lease());
+        return change.flags().previous() ? event.setPrevKv(wire.reader.pair(frame)) : event;
+    }
+
+    private void push(WatchResponse.Builder response) {
+        GrpcWire.Call<?, ?> call = streams.get(response.getWatchId());
+        if (call != null) {
+            call.respond(response.build());
+        }
+    }
+
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setWatchId(id).setHeader(wire.reader.header(revision, 0));
+    }
+}

@@ -1,0 +1,85 @@
+package io.stele.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.client.Bytes;
+import io.stele.client.GetOptions;
+import io.stele.client.SteleClient;
+import io.stele.client.recipes.WorkQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The attempts, delays and dead letters of a work queue. */
+@ExtendWith(SteleExtension.class)
+final class FailingItemsTest {
+    private static final Duration TTL = Duration.ofMinutes(1);
+
+    @Test
+    void shouldServeOtherItemsWhileOneIsDelayed(SteleClient client) {
+        WorkQueue queue = new WorkQueue(client, "delays");
+        queue.put(Bytes.of("bad")).join();
+        queue.put(Bytes.of("good")).join();
+        WorkQueue.Reservation bad = queue.reserve(TTL).join();
+        assertThrows(IllegalArgumentException.class, () -> bad.release(Duration.ofSeconds(-1)));
+        CompletableFuture<Void> delayed = bad.release(Duration.ofHours(1));
+        bad.close();
+        delayed.join();
+        assertFalse(
+                client.kv().txn().when(bad.isStillReserved()).commit().join().succeeded());
+        assertFalse(bad.acknowledge().join());
+
+        queue.reserve(TTL).join().release(Duration.ofMillis(1)).join();
+        WorkQueue.Reservation good = queue.reserve(TTL).join();
+        assertEquals("good", good.item().utf8());
+        assertEquals(2, good.attempts());
+        assertTrue(good.acknowledge().join());
+        assertEquals(Optional.empty(), queue.poll(Duration.ZERO).join());
+    }
+
+    @Test
+    void shouldMoveAnItemToTheDeadLettersAfterItsLastAttempt(SteleClient client) {
+        WorkQueue queue = new WorkQueue(client, "letters").withMaxAttempts(2);
+        List<String> failing = List.of("released", "crashed", "rejected");
+        failing.forEach(item -> queue.put(Bytes.of(item)).join());
+        for (int attempt = 0; attempt < 2; attempt++) {
+            queue.reserve(TTL).join().release().join();
+        }
+        for (int attempt = 0; attempt < 2; attempt++) {
+            client.blocking().delete(queue.reserve(TTL).join().isStillReserved().key());
+        }
+        assertTrue(queue.reserve(TTL).join().deadLetter().join());
+
+        assertEquals(Optional.empty(), queue.poll(Duration.ZERO).join());
+        failing.forEach(
+                item -> assertEquals(item, queue.deadLetters().take().join().utf8()));
+        assertEquals(
+                0,
+                client.blocking()
+                        .get(Bytes.of("letters/"), GetOptions.DEFAULT.withPrefix())
+                        .count());
+    }
+
+    @Test
+    void shouldTakeEachItemOnceFromAServerThatAllowsFewOperations() throws Exception {
+        try (EmbeddedStele stele = EmbeddedStele.start(1, "--max-txn-ops=12");
+                SteleClient client = stele.connect()) {
+            WorkQueue queue = new WorkQueue(client, "small");
+            IntStream.range(0, 30).forEach(i -> queue.put(Bytes.of("item " + i)).join());
+            assertEquals(
+                    30,
+                    Stream.generate(queue::take).limit(30).toList().stream()
+                            .map(CompletableFuture::join)
+                            .distinct()
+                            .count());
+        }
+    }
+}
