@@ -24,3 +24,24 @@ jobs:
           java-version: 17
       # As root, for the system scripts' packages and network namespaces.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
+
+  # The client and the embedded test kit, on the systems where applications run their tests.
+  laptops:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+      - shell: bash
+        run: >-
+          mvn -B -pl testkit -am verify -Dsurefire.failIfNoSpecifiedTests=false
+          -Dtest=OtherSystemsTest,RecipeRulesTest,FailingItemsTest,TypedValuesTest

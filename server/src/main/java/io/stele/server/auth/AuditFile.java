@@ -1,5 +1,6 @@
 package io.stele.server.auth;
 
+import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -8,7 +9,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** The file of the audit log: readable by its owner only, and rotated to {@code .1} up to {@code .5} by length. */
@@ -33,9 +33,7 @@ final class AuditFile {
             }
         }
         try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(
-                path,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
+                path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), PrivateFiles.fileMode(path)))) {
             out.write(lines);
         }
     }

@@ -31,7 +31,11 @@ public final class DataDirectory {
         if (Files.isDirectory(directory) && !Files.exists(directory.resolve(Superblock.NAME))) {
             checkOtherFiles(directory);
         }
-        if (Files.isDirectory(directory)) {
+        if (!DiskFileStore.isPosix(directory)) {
+            LOG.warn(
+                    "this system cannot sync the directory {}, so a power loss can lose data; use it for tests only",
+                    directory);
+        } else if (Files.isDirectory(directory)) {
             restrictAccess(directory);
         }
         return DiskFileStore.open(directory).pageCache(LinuxPageCache.INSTANCE);

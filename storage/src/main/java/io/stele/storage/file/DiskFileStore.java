@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,8 +58,6 @@ public final class DiskFileStore implements FileStore {
     private final Path directory;
     private final Path held;
     private final FileChannel lockChannel;
-    private final FileAttribute<Set<PosixFilePermission>> fileMode =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE_MODE));
 
     private volatile PageCacheControl cache = PageCacheControl.NONE;
 
@@ -74,9 +71,7 @@ public final class DiskFileStore implements FileStore {
     public static DiskFileStore open(Path directory) {
         try {
             if (!Files.isDirectory(directory)) {
-                Files.createDirectories(
-                        directory,
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(DIRECTORY_MODE)));
+                Files.createDirectories(directory, mode(directory, DIRECTORY_MODE));
                 Path parent = directory.toAbsolutePath().getParent();
                 if (parent != null) {
                     syncDirectory(parent);
@@ -147,9 +142,7 @@ public final class DiskFileStore implements FileStore {
         FileChannel channel = null;
         try {
             channel = FileChannel.open(
-                    directory.resolve(LOCK_NAME),
-                    Set.of(CREATE, READ, WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE_MODE)));
+                    directory.resolve(LOCK_NAME), Set.of(CREATE, READ, WRITE), mode(directory, FILE_MODE));
             FileLock lock = channel.tryLock();
             if (lock == null) {
                 String holder = holder(channel);
@@ -206,7 +199,8 @@ public final class DiskFileStore implements FileStore {
         Path temporary = directory.resolve(name + TEMPORARY_SUFFIX);
         DiskStoredFile file = null;
         try {
-            FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), fileMode).close();
+            FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), mode(directory, FILE_MODE))
+                    .close();
             file = open(name, temporary);
             fill.accept(file);
             Files.move(temporary, path(name), StandardCopyOption.ATOMIC_MOVE);
@@ -349,7 +343,23 @@ public final class DiskFileStore implements FileStore {
         return directory.resolve(name);
     }
 
+    /** False on Windows, which has no file modes, cannot open a directory, and cannot shorten a mapped file. */
+    public static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    private static FileAttribute<?>[] mode(Path path, String permissions) {
+        return isPosix(path)
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+
     private static void syncDirectory(Path directory) throws IOException {
+        if (!isPosix(directory)) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, READ)) {
             channel.force(true);
         }

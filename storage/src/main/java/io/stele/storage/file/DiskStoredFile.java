@@ -171,12 +171,24 @@ final class DiskStoredFile implements StoredFile {
             throw new IllegalArgumentException(path + ": cannot truncate " + length + " bytes to " + newLength);
         }
         try {
-            channel.truncate(newLength);
+            shorten(newLength);
             synchronized (this) {
                 length = newLength;
             }
         } catch (IOException e) {
             throw DiskFileStore.failure("cannot truncate " + path, e);
+        }
+    }
+
+    /** Windows refuses while any part is mapped. The excess then stays, as after a crash before the truncation. */
+    private void shorten(long newLength) throws IOException {
+        try {
+            channel.truncate(newLength);
+        } catch (IOException e) {
+            if (DiskFileStore.isPosix(path) || !channel.isOpen()) {
+                throw e;
+            }
+            LOG.log(System.Logger.Level.DEBUG, "{0} keeps its length until the next start: {1}", path, e.getMessage());
         }
     }
 
@@ -204,7 +216,7 @@ final class DiskStoredFile implements StoredFile {
             // The JVM lengthens the file to what it maps, by a hole that takes no space. The hole goes at once; only a
             // process that is killed in between leaves it there.
             MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, position, mappedLength);
-            channel.truncate(end);
+            shorten(end);
             return region(mapped, position, mappedLength);
         } catch (IOException e) {
             throw DiskFileStore.failure("cannot map " + path, e);
