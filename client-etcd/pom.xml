@@ -77,7 +77,6 @@
                   <includes>
                     <include>io/stele/gateway/authpb/*</include>
                     <include>io/stele/gateway/etcdserverpb/*</include>
-                    <include>io/stele/gateway/health/*</include>
                     <include>io/stele/gateway/mvccpb/*</include>
                   </includes>
                 </filter>

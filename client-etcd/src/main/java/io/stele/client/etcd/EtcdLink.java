@@ -180,7 +180,8 @@ final class EtcdLink implements Network.Link {
             case WatchCancelRequestDecoder.TEMPLATE_ID -> watches.cancel(exchange, request);
             case WatchProgressRequestDecoder.TEMPLATE_ID -> watches.progress(exchange);
             case PingRequestDecoder.TEMPLATE_ID ->
-                MemberCalls.ping(exchange, () -> exchange.acknowledge(new PingReplyEncoder(), ReplyWriter.NO_HEADER));
+                MemberCalls.ping(
+                        exchange, false, () -> exchange.acknowledge(new PingReplyEncoder(), ReplyWriter.NO_HEADER));
             case MemberListRequestDecoder.TEMPLATE_ID -> MemberCalls.list(exchange, request);
             case MemberChangeRequestDecoder.TEMPLATE_ID -> MemberCalls.change(exchange, request);
             case StatusRequestDecoder.TEMPLATE_ID -> MaintenanceCalls.status(exchange);

@@ -70,7 +70,7 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
                 return of(refusal);
             }
         }
-        if (text.startsWith("grpc: received message larger than max")) {
+        if (isTooLarge(text)) {
             return of(ApiError.REQUEST_TOO_LARGE);
         }
         if (text.equals("auth: revision in header is old")) { // early releases of 3.4 and 3.5
@@ -97,6 +97,12 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
                         : ErrorCode.get((short) status.getCode().value()),
                 text,
                 false);
+    }
+
+    /** The second text is from etcd's proxy, which has a limit for what it passes on. */
+    static boolean isTooLarge(String text) {
+        return text.startsWith("grpc: received message larger than max")
+                || text.startsWith("trying to send message larger than max");
     }
 
     boolean is(ApiError error) {

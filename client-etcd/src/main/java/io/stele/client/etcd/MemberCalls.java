@@ -13,8 +13,6 @@ import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
-import io.stele.gateway.health.HealthCheckRequest;
-import io.stele.gateway.health.HealthGrpc;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.ErrorCode;
@@ -61,13 +59,22 @@ final class MemberCalls {
                 });
     }
 
-    /** Any answer of the server will do. etcd closes a connection that sends HTTP/2 pings as often as needed here. */
-    static void ping(Exchange exchange, Runnable onAnswer) {
+    /**
+     * Asks for the status, because etcd's proxy answers a health check itself, and keeps watches open without a leader.
+     * A denial is an answer too. etcd closes a connection that sends HTTP/2 pings as often as needed here.
+     */
+    static void ping(Exchange exchange, boolean needsLeader, Runnable onAnswer) {
         exchange.call(
                 Caller.ANONYMOUS,
-                HealthGrpc.getCheckMethod(),
-                HealthCheckRequest.getDefaultInstance(),
-                response -> onAnswer.run(),
+                MaintenanceGrpc.getStatusMethod(),
+                StatusRequest.getDefaultInstance(),
+                status -> {
+                    if (needsLeader && status.getLeader() == 0) {
+                        exchange.fail(Failure.of(ApiError.NO_LEADER));
+                    } else {
+                        onAnswer.run();
+                    }
+                },
                 failure -> {
                     if (failure.code() == ErrorCode.UNAVAILABLE) {
                         exchange.fail(failure);

@@ -287,7 +287,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
 
     private static String reason(WatchResponse response) {
-        return STATUS_PREFIX.matcher(response.getCancelReason()).replaceFirst("");
+        String text = STATUS_PREFIX.matcher(response.getCancelReason()).replaceFirst("");
+        return Failure.isTooLarge(text) ? ApiError.REQUEST_TOO_LARGE.text() : text;
     }
 
     @Override

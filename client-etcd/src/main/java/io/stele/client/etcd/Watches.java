@@ -78,7 +78,8 @@ final class Watches {
                     },
                     exchange::fail);
         } else {
-            MemberCalls.ping(exchange, () -> askStreams(exchange));
+            MemberCalls.ping(
+                    exchange, streams.keySet().stream().anyMatch(Caller::needsLeader), () -> askStreams(exchange));
         }
     }
 

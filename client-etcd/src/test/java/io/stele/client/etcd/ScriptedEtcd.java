@@ -76,6 +76,7 @@ final class ScriptedEtcd implements AutoCloseable {
         StatusResponse status = StatusResponse.newBuilder()
                 .setHeader(header(1))
                 .setVersion(version)
+                .setLeader(2)
                 .build();
         on(MaintenanceGrpc.getStatusMethod(), call -> call.answer(status));
         services.values().forEach(service -> builder.addService(service.build()));

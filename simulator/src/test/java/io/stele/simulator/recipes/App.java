@@ -83,7 +83,9 @@ final class App {
     /** A call may fail if its client has closed, its cluster was restored, or a fault has made a request time out. */
     private boolean isAllowed(SteleException e) {
         long timeoutNs = client.requestTimeout().toNanos();
-        boolean isTimeout = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.DEADLINE_EXCEEDED;
+        boolean isTimeout = e.code() == ErrorCode.UNAVAILABLE
+                || e.code() == ErrorCode.DEADLINE_EXCEEDED
+                || e.getMessage().startsWith("too many requests in flight"); // it has timed out under back pressure
         return client.isClosed()
                 || (store.clusterId > 1 && (isTimeout || e.code() == ErrorCode.ABORTED))
                 || (isTimeout && process.wasDisturbed(events.now() - timeoutNs / 2, events.now() - timeoutNs));

@@ -9,6 +9,7 @@ import io.stele.client.recipes.Discovery;
 import io.stele.client.recipes.PrefixCache;
 import io.stele.client.recipes.Stm;
 import io.stele.simulator.recipes.Store.Pair;
+import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,10 +44,24 @@ final class Views implements Workload, Store.Observer {
         return switch (events.random.nextInt(8)) {
             case 0 -> CompletableFuture.allOf(cache(app, "s0/"), cache(app, "s1/"), discover(app, "s2"));
             case 1 -> app.unfenced(app.client.kv().delete(key));
-            case 2, 3 ->
-                app.unfenced(app.client.kv().counter("to").add(1 << 16)).thenRun(() -> additionCount++);
+            case 2, 3 -> add(app);
             default -> app.unfenced(app.client.kv().put(key, key.plus("@" + events.now())));
         };
+    }
+
+    /** One timeout covers all of its requests, so conflicts can use that up without any fault. */
+    private CompletableFuture<?> add(App app) {
+        long deadlineNs = events.now() + app.client.requestTimeout().toNanos();
+        return app.unfenced(app.client.kv().counter("to").add(1 << 16))
+                .handle((sum, failure) -> failure)
+                .thenAccept(failure -> {
+                    additionCount += failure == null ? 1 : 0;
+                    boolean hasTimedOut = App.cause(failure) instanceof SteleException e
+                            && e.isTransient()
+                            && (events.now() >= deadlineNs
+                                    || (e.isOutcomeUnknown() && e.code() == ErrorCode.DEADLINE_EXCEEDED));
+                    app.checkFailure(hasTimedOut ? null : failure);
+                });
     }
 
     private CompletableFuture<?> cache(App app, String prefix) {
