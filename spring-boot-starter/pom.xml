@@ -298,6 +298,11 @@
                       <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
                       <version>${spring-cloud.version}</version>
                     </dependency>
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-actuator</artifactId>
+                      <version>${spring-boot.version}</version>
+                    </dependency>
                   </additionalClasspathDependencies>
                 </configuration>
               </execution>

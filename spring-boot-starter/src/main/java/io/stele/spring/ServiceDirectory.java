@@ -23,7 +23,7 @@ import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Answers Spring Cloud's discovery clients. From the first request on, one cache follows all services, so later
+ * Answers Spring Cloud's discovery clients. One cache follows all services. Once that is loaded,
  * requests are local and get the last known instances during an outage. Changes are announced by a {@link
  * HeartbeatEvent}, on which a gateway reloads its routes.
  */
@@ -102,6 +102,7 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
     @Override
     public synchronized void afterSingletonsInstantiated() {
         isStarted = true;
+        follow();
         announceLater();
     }
 

@@ -87,6 +87,7 @@ final class DiscoveryTest {
                 "spring.application.name=stock",
                 "server.address=127.0.0.1",
                 "server.port=0",
+                "management.endpoint.health.show-details=always",
                 "stele.discovery.metadata.zone=" + answer + " &=",
                 "answer=" + answer);
     }

@@ -1,12 +1,14 @@
 package io.stele.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.web.client.RestClient;
 
 /** Runs with Spring Cloud Gateway on the class path, which would configure itself in the other tests too. */
@@ -28,8 +30,13 @@ final class GatewayIT {
             try (var stock = DiscoveryTest.serve(stele, "in stock")) {
                 String answer = stock.getEnvironment().getProperty("answer");
                 DiscoveryTest.await(() -> get(url).equals(answer));
+                ServiceDirectory directory = stock.getBean(ServiceDirectory.class);
+                DiscoveryTest.await(
+                        () -> directory.isLoaded() && directory.services().contains("stock"));
                 stele.stop(0);
                 assertEquals(answer, get(url));
+                String health = get(stock.getBean(Registration.class).getUri() + "/actuator/health/discoveryComposite");
+                assertTrue(health.contains("stock"), health);
                 stele.restartStopped();
             }
             DiscoveryTest.await(() -> get(url).equals("404"));
