@@ -44,6 +44,16 @@ public final class ResizeRule {
         if (survey.conflict() != null) {
             return step(Action.WAIT, survey.conflict());
         }
+        for (ListedMember member : quorum.members()) {
+            // Not removed unasked: a mistyped roster looks the same.
+            if (member.pod() == ListedMember.NO_POD) {
+                return step(
+                        Action.WAIT,
+                        "member " + member.name() + " has a peer URL that is not in the roster; to retire it, run"
+                                + " 'stelectl member remove " + Long.toHexString(member.id())
+                                + "' and repeat this command");
+            }
+        }
         // Adding a pod that exists already is right even if the upgrade is then refused. The other changes are not.
         Step repair = addition(survey, Math.min(previousReplicas, survey.replicas()));
         if (repair != null) {
@@ -53,11 +63,9 @@ public final class ResizeRule {
         if (danger != null) {
             return step(Action.WAIT, danger);
         }
-        for (int pod = survey.pods().size() - 1; pod >= survey.replicas(); pod--) {
-            if (quorum.listedAt(pod) != null) {
-                return new Step(
-                        Action.REMOVE, pod, "removing " + survey.pod(pod).name());
-            }
+        Step removal = removal(survey);
+        if (removal != null) {
+            return removal;
         }
         Step growth = addition(survey, survey.replicas());
         return growth != null ? growth : step(Action.DONE, "the first " + survey.replicas() + " pods are the members");
@@ -71,9 +79,28 @@ public final class ResizeRule {
         if (survey.mayElect()) {
             return step(Action.WAIT, "a majority of the voters runs, but has not elected a leader");
         }
-        return previousReplicas == survey.replicas()
+        // With 'kubectl apply', the previous number has been overwritten by now.
+        boolean hasSurplus =
+                survey.pods().stream().anyMatch(list -> Survey.voterCount(list, pod -> pod >= survey.replicas()) > 0);
+        return previousReplicas == survey.replicas() && !hasSurplus
                 ? step(Action.DONE, "the cluster is down, so the upgrade cannot cost its quorum and may repair it")
                 : step(Action.WAIT, "changing the number of members needs a quorum, and the cluster has none");
+    }
+
+    /** Members that are down go first, because the quorum may need the others until then. */
+    private static Step removal(Survey survey) {
+        Step first = null;
+        for (int pod = survey.pods().size() - 1; pod >= survey.replicas(); pod--) {
+            if (survey.quorum().listedAt(pod) != null) {
+                Step step = new Step(
+                        Action.REMOVE, pod, "removing " + survey.pod(pod).name());
+                if (!survey.isServing(survey.quorum(), pod)) {
+                    return step;
+                }
+                first = first == null ? step : first;
+            }
+        }
+        return first;
     }
 
     private static Step addition(Survey survey, int podCount) {

@@ -122,6 +122,23 @@ class RulesTest {
                 StartRule.decide(0, volume, survey("-QQ")).action());
     }
 
+    @Test
+    void shouldResizeToExactlyTheRosterOrFail() {
+        assertEquals(
+                1,
+                ResizeRule.decide(new Survey(survey("Q-Q").pods(), 1), 3, false).pod());
+        assertEquals(
+                ResizeRule.Action.WAIT,
+                ResizeRule.decide(new Survey(survey("mxx").pods(), 1), 1, false).action());
+
+        List<ListedMember> members = List.of(
+                new ListedMember(1, 0, true, true), new ListedMember(0xab, ListedMember.NO_POD, true, true, "old"));
+        ResizeRule.Step step = ResizeRule.decide(
+                new Survey(List.of(new Sighting("p0", State.QUORUM, 9, 1, 0, members, "")), 1), 1, false);
+        assertEquals(ResizeRule.Action.WAIT, step.action());
+        assertTrue(step.reason().matches("member old .* member remove ab'.*"), step.reason());
+    }
+
     private static Sighting copy(int pod, long term, long index) {
         List<ListedMember> voters = IntStream.range(0, 3)
                 .mapToObj(i -> new ListedMember(i + 1, ListedMember.NO_POD, true, true, "old" + i))
