@@ -65,8 +65,11 @@ def expand(text, variables):
     return re.sub(r"\$\$|\$\(([^)]*)\)", lambda m: "$" if m[1] is None else variables.get(m[1], m[0]), text)
 
 
-def secret(name):
-    return {key: base64.b64decode(value) for key, value in api(f"secrets/{name}")["data"].items()}
+def secret(name, is_optional=False):
+    found = api(f"secrets/{name}")
+    if not found and is_optional:
+        return {}
+    return {key: base64.b64decode(value) for key, value in found["data"].items()}
 
 
 class Pod:
@@ -109,7 +112,10 @@ class Pod:
             elif kind == "fieldRef":
                 value = {"metadata.name": self.name}[source["fieldPath"]]
             elif kind == "secretKeyRef":
-                value = secret(source["name"])[source["key"]].decode()
+                data = secret(source["name"], source.get("optional"))
+                if source["key"] not in data and source.get("optional"):
+                    continue
+                value = data[source["key"]].decode()
             else:
                 data = (api("configmaps/" + source["name"]) or {}).get("data", {})
                 if source["key"] not in data and source.get("optional"):
@@ -134,7 +140,7 @@ class Pod:
         directory.mkdir(parents=True, exist_ok=True)
         files = {directory: 0o2775}
         if "secret" in volume:
-            for key, value in secret(volume["secret"]["secretName"]).items():
+            for key, value in secret(volume["secret"]["secretName"], volume["secret"].get("optional")).items():
                 (directory / key).write_bytes(value)
                 files[directory / key] = volume["secret"]["defaultMode"]
         for file, mode in files.items():

@@ -9,7 +9,10 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* Takes a dictionary: root (the context), command (of `stele cluster`), and its args and env as lists. */}}
+{{/*
+Takes a dictionary: root (the context), command (of `stele cluster`), and its args and env as lists. With isHook, the
+Secrets are optional: a hook runs before those that the same upgrade or Argo CD sync creates.
+*/}}
 {{- define "stele.jobPod" -}}
 {{- $values := .root.Values -}}
 {{- $tls := $values.tls.client -}}
@@ -18,7 +21,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if $certificate -}}
 {{- $secrets = set $secrets "admin" (default $tls.secretName $values.admin.certificateSecretName) -}}
 {{- end -}}
-{{- $selector := include "stele.selector" (list .root .command) | fromYaml -}}
+{{- $selector := include "stele.ownSelector" (list .root .command) | fromYaml -}}
 metadata:
   labels: {{- toYaml (merge $selector (default dict $values.jobLabels) (default dict $values.podLabels)) | nindent 4 }}
   {{- with merge (dict) (default dict $values.jobAnnotations) (default dict $values.podAnnotations) }}
@@ -51,10 +54,10 @@ spec:
         {{- with $values.admin.passwordSecretName }}
         - name: STELECTL_USER
           valueFrom:
-            secretKeyRef: {name: {{ quote . }}, key: username}
+            secretKeyRef: {name: {{ quote . }}, key: username{{ if $.isHook }}, optional: true{{ end }}}
         - name: STELECTL_PASSWORD
           valueFrom:
-            secretKeyRef: {name: {{ quote . }}, key: password}
+            secretKeyRef: {name: {{ quote . }}, key: password{{ if $.isHook }}, optional: true{{ end }}}
         {{- end }}
       resources: {{- toYaml $values.jobResources | nindent 8 }}
       volumeMounts:
@@ -70,6 +73,9 @@ spec:
     {{- range $volume, $secret := $secrets }}
     {{- if $secret }}
     {{- include "stele.secretVolume" (list $volume $secret) | nindent 4 }}
+        {{- if $.isHook }}
+        optional: true
+        {{- end }}
     {{- end }}
     {{- end }}
 {{- end }}

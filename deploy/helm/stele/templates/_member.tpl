@@ -1,7 +1,7 @@
 {{/* The template of the members' pods. */}}
 {{- define "stele.memberPod" -}}
 {{- $name := include "stele.name" . -}}
-{{- $selector := include "stele.selector" (list . "member") -}}
+{{- $selector := include "stele.ownSelector" (list . "member") -}}
 {{- $secrets := dict "client" .Values.tls.client.secretName "peer" .Values.tls.peer.secretName "backup-key" .Values.backup.keySecretName -}}
 {{- /* With --reuse-values, an upgrade from an older chart lacks the newer defaults. */ -}}
 {{- $stopWait := int (ternary .Values.stopWaitSeconds 300 (hasKey .Values "stopWaitSeconds")) -}}

@@ -60,7 +60,7 @@ metadata:
   labels: {{- include "stele.labels" (list . "bootstrap") | nindent 4 }}
 spec:
   clusterIP: None
-  selector: {{- include "stele.selector" (list . "bootstrap") | nindent 4 }}
+  selector: {{- include "stele.ownSelector" (list . "bootstrap") | nindent 4 }}
   ports:
     - {name: reports, port: 2379, protocol: TCP}
 {{- end }}

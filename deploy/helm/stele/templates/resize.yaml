@@ -8,12 +8,17 @@
   (include "stele.optionalVariable" (list "STELE_PREVIOUS_REPLICAS" $name "replicas") | fromYaml)
   (include "stele.optionalVariable" (list "STELE_PREVIOUS_SETTINGS" $name "podTemplate") | fromYaml) -}}
 {{- $args := list (printf "--settings=%s" (include "stele.memberPodHash" .)) -}}
-# A Job that fails stays, with its log, until the next upgrade or rollback.
+{{- $hasHistory := include "stele.hasHistory" . -}}
+# With Helm, a Job that fails stays, with its log, until the next upgrade or rollback. `kubectl apply` knows no hooks:
+# it runs a Job only under a new name, also when it returns to earlier values, and deletes none.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}-resize
+  name: {{ $name }}-resize{{ if not $hasHistory }}-{{ randAlphaNum 6 | lower }}{{ end }}
   {{- include "stele.jobMetadata" (list . $hook "resize") | nindent 2 }}
 spec:
   backoffLimit: 0
-  template: {{- include "stele.jobPod" (dict "root" . "command" "resize" "args" $args "env" $env) | nindent 4 }}
+  {{- if not $hasHistory }}
+  ttlSecondsAfterFinished: 600
+  {{- end }}
+  template: {{- include "stele.jobPod" (dict "root" . "command" "resize" "args" $args "env" $env "isHook" true) | nindent 4 }}

@@ -9,7 +9,7 @@ metadata:
 spec:
   # The headless service, which also lists the members that are not ready.
   selector:
-    matchLabels: {{- include "stele.selector" (list . "peers") | nindent 6 }}
+    matchLabels: {{- include "stele.ownSelector" (list . "peers") | nindent 6 }}
   endpoints:
     - port: metrics
       path: /metrics

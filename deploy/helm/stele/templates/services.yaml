@@ -1,3 +1,4 @@
+{{- include "stele.checkSiblings" . -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -8,7 +9,7 @@ spec:
   clusterIP: None
   # Members must find each other before they are ready.
   publishNotReadyAddresses: true
-  selector: {{- include "stele.selector" (list . "member") | nindent 4 }}
+  selector: {{- include "stele.memberSelector" (list . "peers") | nindent 4 }}
   ports:
     - {name: client, port: 2379, protocol: TCP}
     - {name: peer, port: 2380, protocol: TCP}
@@ -26,6 +27,6 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
-  selector: {{- include "stele.selector" (list . "member") | nindent 4 }}
+  selector: {{- include "stele.memberSelector" (list . "clients") | nindent 4 }}
   ports:
     - {name: client, port: 2379, protocol: TCP}

@@ -7,6 +7,7 @@ import io.stele.server.lifecycle.ResizeJob;
 import io.stele.server.lifecycle.Surveyor;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -46,6 +47,16 @@ final class ClusterJobCommands {
         Surveyor surveyor() {
             return new Surveyor(
                     roster.roster(), tls("--peer-cert-file and --peer-key-file", certificate, key, authority));
+        }
+
+        /** Before an installation the certificate may not exist yet. Without it, a member that runs is unreachable. */
+        Surveyor hookSurveyor() {
+            if (certificate == null || Files.exists(certificate)) {
+                return surveyor();
+            }
+            LoggerFactory.getLogger(Resize.class)
+                    .warn("{} does not exist, so this check passes only if no member runs", certificate);
+            return new Surveyor(roster.roster(), TlsSettings.builder().build());
         }
 
         ResizeJob resizeJob(Surveyor surveyor) {
@@ -147,7 +158,7 @@ final class ClusterJobCommands {
             description = {
                 "Before an upgrade: add and remove members until they are the first --replicas pods. If the pods'"
                         + " settings change, check that restarting them one by one, the last first, keeps the quorum."
-                        + " Exits with 1 if the upgrade must not go on.",
+                        + " Exits with 1 if the upgrade must not go on, or if a member is not in the roster.",
                 CREDENTIALS
             })
     static final class Resize implements Callable<Integer> {
@@ -175,7 +186,7 @@ final class ClusterJobCommands {
             if (previousReplicas < 0) {
                 throw new ConfigException("--previous-replicas must not be negative, got " + previousReplicas);
             }
-            Surveyor surveyor = access.surveyor();
+            Surveyor surveyor = settings == null ? access.surveyor() : access.hookSurveyor();
             // Argo CD also runs the hook before the installation, when nothing has recorded a number.
             int previous = previousReplicas == 0 && settings != null
                     ? surveyor.roster().replicas()
