@@ -65,14 +65,13 @@ spec:
       lifecycle:
         preStop:
           exec:
-            command: [stele, cluster, wait-to-stop, --timeout={{ $stopWait }}s]
+            command: [stele, cluster, wait-to-stop, --timeout={{ $stopWait }}s, --shutdown-after=30s]
       {{- end }}
       ports:
         - {name: client, containerPort: 2379, protocol: TCP}
         - {name: peer, containerPort: 2380, protocol: TCP}
         - {name: peer-udp, containerPort: 2380, protocol: UDP}
         - {name: metrics, containerPort: 2381, protocol: TCP}
-        - {name: stopping, containerPort: 2382, protocol: TCP}
       # The client port is closed during the warm-up, so the probes use the metrics port.
       startupProbe:
         httpGet: {path: /livez, port: metrics}

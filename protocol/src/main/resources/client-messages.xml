@@ -491,6 +491,12 @@
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="level" id="2" type="uint16" description="Level that every member supports"/>
     </sbe:message>
+    <sbe:message name="StopQueueRequest" id="43" semanticType="INTERNAL" sinceVersion="3" description="From feature level 4: changes the queue of members that want to stop">
+        <field name="correlationId" id="1" type="int64" description="0"/>
+        <field name="memberId" id="2" type="int64" description="Member"/>
+        <field name="requestId" id="3" type="int64" description="Differs for each of its requests to stop"/>
+        <field name="joins" id="4" type="uint8" description="1: appends the entry; 0: removes it"/>
+    </sbe:message>
     <sbe:message name="TokenRequest" id="29" semanticType="INTERNAL" sinceVersion="2" description="Changes the replicated table of simple tokens">
         <field name="correlationId" id="1" type="int64" description="Chosen by the proposing member"/>
         <field name="logIndex" id="2" type="int64" description="RENEW, EXPIRE: see TokenAction"/>

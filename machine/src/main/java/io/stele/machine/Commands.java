@@ -7,6 +7,8 @@ import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmRules;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.cluster.StopQueue;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.Compactor;
 import io.stele.machine.kv.KeySpace;
@@ -29,6 +31,7 @@ import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
+import io.stele.transport.codec.StopQueueRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /** Executes the requests in the log: authorizes each again, deduplicates it and runs its operation. */
@@ -51,6 +54,7 @@ final class Commands {
     private final RangeScan txnScan;
     private final TokenTable tokens;
     private final Compactor compactor;
+    private final MemberTable members;
     private final PrincipalEntry principals = new PrincipalEntry();
     private final CompactRequestDecoder compact = new CompactRequestDecoder();
     private final OpenSessionRequestDecoder openSession = new OpenSessionRequestDecoder();
@@ -82,6 +86,7 @@ final class Commands {
         txnScan = state.txnScan;
         tokens = state.tokens;
         compactor = state.compactor;
+        members = state.members;
     }
 
     void yieldHook(YieldHook value) {
@@ -222,6 +227,7 @@ final class Commands {
             case INDEX_BUILD -> indexes.operations().build(sequence);
             case INDEX_PURGE -> indexes.operations().purge(sequence);
             case FEATURE_LEVEL -> raiseFeatureLevel();
+            case STOP_QUEUE -> changeStopQueue(reply);
             case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
             case CLOSE_SESSION -> executeCloseSession(principal, reply);
             case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
@@ -260,6 +266,14 @@ final class Commands {
         metadata.featureLevel(Math.max(metadata.featureLevel(), raise.level()));
         if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
             space.useExtents();
+        }
+    }
+
+    private void changeStopQueue(ReplyEncoder reply) {
+        StopQueueRequestDecoder change = sequence.decode(new StopQueueRequestDecoder());
+        members.changeStopQueue(new StopQueue.Entry(change.memberId(), change.requestId()), change.joins() != 0);
+        if (reply != null) {
+            reply.closeSession(change.correlationId(), space.revision()); // an empty reply, which ends the forwarding
         }
     }
 

@@ -25,6 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   'c'                      the configuration: {@link Membership}
  *   'm' member id (8, BE)    {@link MemberRecord}
  *   'r' member id (8, BE)    empty: a removed member, whose ID is never reused
+ *   's'                      {@link StopQueue}
  * </pre>
  */
 public final class MemberTable {
@@ -39,6 +40,7 @@ public final class MemberTable {
     private static final long DIGEST_SEED = 0x452821E638D01377L;
 
     private final BTree tree;
+    private final StopQueue stopQueue;
     private final Slice slice = new Slice();
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[KEY_LENGTH]);
     private final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
@@ -50,6 +52,7 @@ public final class MemberTable {
 
     public MemberTable(PageStore store) {
         tree = store.tree(TreeIds.SYSTEM);
+        stopQueue = new StopQueue(tree);
         key.putByte(0, CONFIGURATION);
         if (tree.get(key, 0, 1, slice)) {
             membership = Membership.decode(slice.buffer(), slice.offset(), slice.length());
@@ -70,6 +73,21 @@ public final class MemberTable {
     /** The learners that the leader promotes once they have caught up. */
     public List<MemberRecord> autoPromoted() {
         return autoPromoted;
+    }
+
+    /** The members that want to stop, the earliest first. The list never changes. */
+    public List<StopQueue.Entry> stopQueue() {
+        return stopQueue.entries();
+    }
+
+    /** Applies a committed request to join or leave the stop queue. */
+    public void changeStopQueue(StopQueue.Entry entry, boolean joins) {
+        if (joins && membership.contains(entry.memberId())) {
+            stopQueue.add(entry);
+        } else {
+            stopQueue.removeIf(entry::equals);
+        }
+        digest();
     }
 
     /** Whether an encoded change adds such a learner. */
@@ -158,6 +176,11 @@ public final class MemberTable {
             return;
         }
         digest(membership.encode(value, 0));
+        DirectBuffer stops = stopQueue.encode();
+        if (stops.capacity() > 0) {
+            value.putBytes(0, stops, 0, stops.capacity());
+            digest(stops.capacity());
+        }
         for (MemberRecord member : members()) {
             if (member.autoPromotes()) {
                 digest(AUTO_PROMOTED, member.memberId());
@@ -217,6 +240,7 @@ public final class MemberTable {
     }
 
     private void remove(long memberId) {
+        stopQueue.removeIf(entry -> entry.memberId() == memberId);
         tree.remove(key(MEMBER, memberId), 0, KEY_LENGTH);
         tree.put(key(REMOVED, memberId), 0, KEY_LENGTH, value, 0, 0, false);
     }

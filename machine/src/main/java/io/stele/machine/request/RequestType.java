@@ -38,6 +38,7 @@ import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.SnapshotRequestDecoder;
 import io.stele.transport.codec.StatusRequestDecoder;
+import io.stele.transport.codec.StopQueueRequestDecoder;
 import io.stele.transport.codec.TokenRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
@@ -365,6 +366,15 @@ public enum RequestType {
             1,
             RouteRule.PROPOSE,
             Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
+    STOP_QUEUE(
+            StopQueueRequestDecoder.TEMPLATE_ID,
+            4,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL_REPAIR,
             Validator.NONE,
             Permission.INTERNAL,
             Effect.BOOKKEEPING,

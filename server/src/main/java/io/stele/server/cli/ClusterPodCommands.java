@@ -97,7 +97,7 @@ final class ClusterPodCommands {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = "Wait until the quorum can spare this pod's member. Exits with 1 if it still cannot after"
-                    + " the timeout. While it waits, it listens on the TCP port two above the peer port.")
+                    + " the timeout. Pods that ask together take turns. Stop the member within two minutes.")
     static final class WaitToStop implements Callable<Integer> {
         @Mixin
         private Place place;
@@ -109,11 +109,20 @@ final class ClusterPodCommands {
                 description = "How long to wait (default: ${DEFAULT-VALUE}).")
         private String timeout;
 
+        @Option(
+                names = "--shutdown-after",
+                paramLabel = "DURATION",
+                description = "Give up the quorum once all voters have wanted to stop for this long (default: never).")
+        private String shutdownAfter;
+
         @Override
         public Integer call() throws IOException, InterruptedException {
             long timeoutNs = RosterOptions.timeoutNs(timeout);
+            long shutdownNs = shutdownAfter == null
+                    ? Long.MAX_VALUE
+                    : RosterOptions.durationNs("--shutdown-after", shutdownAfter);
             PodSettings pod = place.read();
-            new PodStop(pod.self(), pod.surveyor()).await(timeoutNs);
+            new PodStop(pod.self(), pod.volume(), pod.surveyor()).await(timeoutNs, shutdownNs);
             return 0;
         }
     }

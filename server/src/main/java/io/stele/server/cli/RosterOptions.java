@@ -29,9 +29,13 @@ final class RosterOptions {
     }
 
     static long timeoutNs(String text) {
+        return durationNs("--timeout", text);
+    }
+
+    static long durationNs(String flag, String text) {
         long timeoutNs = GoDuration.parseNs(text);
         if (timeoutNs < 0) {
-            throw new ConfigException("--timeout must be a duration such as 30s, got '" + text + "'");
+            throw new ConfigException(flag + " must be a duration such as 30s, got '" + text + "'");
         }
         return timeoutNs;
     }

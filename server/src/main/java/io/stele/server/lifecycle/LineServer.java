@@ -41,15 +41,25 @@ final class LineServer implements AutoCloseable {
 
     /** The reply of the server at this address; null if there is none, which is the usual state of these ports. */
     static String ask(String host, int port, String request) {
+        try {
+            return call(host, port, request);
+        } catch (IOException e) {
+            LOG.debug("no reply from {}:{}: {}", host, port, e.toString());
+            return null;
+        }
+    }
+
+    static String call(String host, int port, String request) throws IOException {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
             socket.getOutputStream().write((request + "\n").getBytes(UTF_8));
             return readLine(socket.getInputStream());
-        } catch (IOException e) {
-            LOG.debug("no reply from {}:{}: {}", host, port, e.toString());
-            return null;
         }
+    }
+
+    int port() {
+        return listener.getLocalPort();
     }
 
     @Override

@@ -1,68 +1,67 @@
 package io.stele.server.lifecycle;
 
+import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.StopPlace;
 import io.stele.server.lifecycle.rules.StopRule;
 import io.stele.server.lifecycle.rules.Survey;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.event.Level;
 
-/**
- * Waits until {@link StopRule} lets a member stop. Meanwhile it tells the other pods that it is waiting, on the port
- * two above its peer port, so that the members of a cluster that is being shut down do not wait for each other.
- */
+/** Puts a member into the replicated stop queue, and waits until {@link StopRule} lets it stop. */
 public final class PodStop {
-    private static final int PORT_OFFSET = 2;
     private static final long POLL_MS = 1_000;
-    private static final String QUESTION = "stopping?";
+    private static final long PENDING_POLL_MS = 200;
+
+    /** The time that a member gets to take its place, which may need an election. */
+    private static final long JOIN_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final int self;
+    private final Volume volume;
     private final Surveyor surveyor;
-    private final Roster roster;
+    private final ChangeLog log = new ChangeLog();
 
-    public PodStop(int self, Surveyor surveyor) {
+    public PodStop(int self, Volume volume, Surveyor surveyor) {
         this.self = self;
+        this.volume = volume;
         this.surveyor = surveyor;
-        roster = surveyor.roster();
     }
 
-    /** Throws with the reason if the quorum still needs the member after the timeout. */
-    public void await(long timeoutNs) throws IOException, InterruptedException {
+    /**
+     * Throws with the reason if the quorum still needs the member after the timeout.
+     *
+     * @param shutdownNs how long all voters must have wanted to stop, for the quorum not to count any more
+     */
+    public void await(long timeoutNs, long shutdownNs) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
-        String obstacle = StopRule.obstacle(self, surveyor.survey(), Set.of());
-        if (obstacle == null) {
-            return;
-        }
-        ChangeLog log = new ChangeLog();
-        LineServer server = new LineServer(new InetSocketAddress(port(self)), question -> answer(self));
-        try (server) {
-            while (obstacle != null) {
-                if (System.nanoTime() - startNs >= timeoutNs) {
-                    throw new IOException(roster.name(self) + " should not stop: " + obstacle);
-                }
-                log.log(Level.INFO, "waiting to stop: " + obstacle);
-                Thread.sleep(POLL_MS);
-                Survey survey = surveyor.survey();
-                obstacle = StopRule.obstacle(self, survey, stopping(survey));
+        long ledNs = startNs;
+        long notShutdownNs = startNs;
+        while (true) {
+            StopPlace place = StopRequests.join(volume.stopContact());
+            Survey survey = surveyor.survey();
+            long nowNs = System.nanoTime();
+            State own = survey.pod(self).state();
+            if (own == State.QUORUM || (own != State.NO_QUORUM && !place.isPending())) {
+                ledNs = nowNs;
+            } else if (nowNs - ledNs >= JOIN_NS) {
+                place = StopPlace.ALONE; // it is cut off or hangs, so no other pod counts on it
             }
+            String obstacle = StopRule.obstacle(self, survey, place);
+            if (obstacle == null) {
+                return;
+            }
+            if (!StopRule.isShutdown(self, survey, place)) {
+                notShutdownNs = nowNs;
+            } else if (nowNs - notShutdownNs >= shutdownNs) {
+                log.log(Level.INFO, "stopping, because all members are being shut down");
+                return;
+            }
+            if (nowNs - startNs >= (place.isPending() ? Math.max(timeoutNs, JOIN_NS) : timeoutNs)) {
+                StopRequests.leave(volume.stopContact());
+                throw new IOException(surveyor.roster().name(self) + " should not stop: " + obstacle);
+            }
+            log.log(Level.INFO, "waiting to stop: " + obstacle);
+            Thread.sleep(place.isPending() ? PENDING_POLL_MS : POLL_MS);
         }
-    }
-
-    private Set<Integer> stopping(Survey survey) {
-        return IntStream.range(0, roster.pods().size())
-                .filter(pod -> pod != self && survey.pod(pod).hasMember())
-                .filter(pod -> answer(pod).equals(LineServer.ask(roster.url(pod).host(), port(pod), QUESTION)))
-                .boxed()
-                .collect(Collectors.toSet());
-    }
-
-    private String answer(int pod) {
-        return "stopping " + roster.url(pod);
-    }
-
-    private int port(int pod) {
-        return roster.url(pod).port() + PORT_OFFSET;
     }
 }

@@ -21,6 +21,7 @@ public final class RunningPod {
     private final Volume volume;
     private final Surveyor surveyor;
     private final Roster roster;
+    private final StopRequests stopRequests = new StopRequests();
 
     public RunningPod(int self, Volume volume, Surveyor surveyor) {
         this.self = self;
@@ -32,7 +33,13 @@ public final class RunningPod {
     /** Until the process ends, discards requests that are out of date, and runs {@code stop} for one to follow. */
     public void watchRequests(Runnable stop) {
         ChangeLog log = new ChangeLog();
+        try {
+            volume.saveStopContact(stopRequests.listen());
+        } catch (IOException e) { // a member must start on a full disk
+            log.log(Level.WARN, "'wait-to-stop' in this pod will not take turns with the other pods: " + e);
+        }
         repeat("requests", POLL_MS, log, () -> {
+            stopRequests.expire();
             if (!shouldStop(log)) {
                 return false;
             }
@@ -43,8 +50,14 @@ public final class RunningPod {
         });
     }
 
+    /** Once the member has a quorum. */
+    public void onLaunched(Node node) {
+        stopRequests.onLaunched(node);
+        invite(node);
+    }
+
     /** If this member began its cluster, adds the other pods. That needs no credentials, which a restore may change. */
-    public void invite(Node node) {
+    private void invite(Node node) {
         if (!volume.hasInvitations()) {
             return;
         }

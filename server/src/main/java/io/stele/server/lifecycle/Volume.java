@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  *  restore-data/        the data directory that a restore has prepared
  *  force-new-cluster    as recover-request, but made by hand; it waits for the next start
  *  .server-flags        the flags of the last start, each followed by a NUL, for commands that run in the same pod
+ *  .stop-contact        where the running member takes requests to stop
  *  .request-lock        held by a command while it prepares a request
  * </pre>
  */
@@ -53,6 +54,7 @@ public final class Volume {
     private static final String RESTORE = "restore-request";
     private static final String MOVE = "move-request";
     private static final String BY_HAND = "force-new-cluster";
+    private static final String STOP_CONTACT = ".stop-contact";
     private static final String SERVER_FLAGS = ".server-flags";
 
     private final Path root;
@@ -238,7 +240,17 @@ public final class Volume {
         LOG.warn("moved the old data to {}; delete it once the cluster is healthy", target);
     }
 
-    // ---- the server's flags
+    // ---- what the member's process leaves for commands in the same pod
+
+    void saveStopContact(String contact) throws IOException {
+        write(root.resolve(STOP_CONTACT), contact);
+    }
+
+    /** Empty if no member of this release has run. */
+    String stopContact() throws IOException {
+        Path file = root.resolve(STOP_CONTACT);
+        return Files.exists(file) ? Files.readString(file) : "";
+    }
 
     /** The file's owner shows the member's user. A failure is only logged: a member must start on a full disk. */
     public void saveServerFlags(List<String> flags) {

@@ -22,6 +22,7 @@ import io.stele.server.node.maintenance.AlarmKeeper;
 import io.stele.server.node.maintenance.AutoCompactor;
 import io.stele.server.node.maintenance.FeatureLevelUpgrade;
 import io.stele.server.node.maintenance.IndexBuilder;
+import io.stele.server.node.maintenance.StopQueueKeeper;
 import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.member.ProvisionalPeers;
@@ -78,6 +79,7 @@ public final class NodeAgent implements Agent {
     private final AlarmKeeper alarms;
     private final IndexBuilder indexBuilder;
     private final FeatureLevelUpgrade upgrade;
+    private final StopQueueKeeper stopQueue;
     private final Checkpoints checkpoints;
     private final BackupHooks backup;
     private final LogListener logOutput = new LogOutput();
@@ -128,6 +130,7 @@ public final class NodeAgent implements Agent {
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
         upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline, nowNs);
+        stopQueue = new StopQueueKeeper(raft.memberId(), state, pipeline, nowNs);
         checkpoints = new Checkpoints(config, log, state, diagnostics.counters(), snapshots, backup);
         state.callbacks(this::yieldDuringApply, pipeline::afterSnapshotInstall);
     }
@@ -278,6 +281,7 @@ public final class NodeAgent implements Agent {
     private int runTimers(long nowNs) {
         areTimersDue = false;
         diagnostics.onTick(disk.stall(), disk.slowness(), nowNs);
+        stopQueue.onTick(nowNs);
         warmUp.onTick(nowNs);
         warmUp.onApplied(state.machine().revision(), status.ready() && status.appliedIndex() >= traffic.leaderCommit());
         return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork() + upgrade.onTick(nowNs);
@@ -359,6 +363,11 @@ public final class NodeAgent implements Agent {
 
     long transferTimeoutNs() {
         return transfer.shutdownTimeoutNs();
+    }
+
+    /** This member's part in the replicated stop queue; any thread. */
+    public StopQueueKeeper stopQueue() {
+        return stopQueue;
     }
 
     void inviteMember(String peerUrls) {

@@ -1,39 +1,58 @@
 package io.stele.server.lifecycle.rules;
 
-import java.util.Set;
-
 /** Decides whether a member that was asked to stop should go on serving, because the quorum needs it. */
 public final class StopRule {
-    /** A smaller cluster can never spare a member. */
-    private static final int MEMBER_COUNT_MIN = 3;
 
     private StopRule() {}
 
     /**
      * Why the member should not stop yet; null if it may.
      *
-     * @param stopping the other pods that are waiting to stop, as all are when the whole cluster is shut down
+     * @param place as read before the survey began
      */
-    public static String obstacle(int self, Survey survey, Set<Integer> stopping) {
+    public static String obstacle(int self, Survey survey, StopPlace place) {
         Sighting own = survey.pod(self);
         Sighting quorum = survey.quorum();
         Sighting list = quorum == null ? own : quorum;
         ListedMember listed = list.listedAt(self);
-        if (listed == null || !listed.isVoter()) {
+        // One or two members can never spare one. But two that are left of more are in the middle of a resize.
+        int memberCount = list.members().size();
+        if (listed == null || memberCount == 1 || (memberCount == 2 && survey.replicas() == 2)) {
             return null;
         }
-        if (list.members().size() < MEMBER_COUNT_MIN || !stopping.isEmpty()) {
+        if (quorum != null && place.isPending()) {
+            return "the cluster has not yet recorded that " + own.name() + " wants to stop";
+        }
+        if (!listed.isVoter()) {
             return null;
         }
         if (quorum == null) {
             boolean mayElect = Survey.voterCount(list, pod -> survey.isRunning(list, pod)) >= list.majority();
             return mayElect ? "a majority of the voters runs, and is electing a leader" : null;
         }
+        // No overtaking: a member ahead may still be deciding, and counts on this one.
+        for (ListedMember other : list.members()) {
+            if (place.ahead().contains(other.id())
+                    && other.pod() != ListedMember.NO_POD
+                    && survey.isRunning(list, other.pod())) {
+                return "it is the turn of " + other.name() + ", which asked to stop earlier";
+            }
+        }
         // If the pod cannot reach its own member, a quorum of too few others shows that the member serves.
         int otherCount = Survey.voterCount(list, pod -> pod != self && survey.isServing(list, pod));
+
         return otherCount >= list.majority()
                 ? null
                 : "the quorum needs " + list.majority() + " voters, and only " + otherCount + " would serve without "
                         + own.name();
+    }
+
+    /** Whether all voters have asked to stop, as when the whole cluster is shut down. */
+    public static boolean isShutdown(int self, Survey survey, StopPlace place) {
+        return survey.quorum() != null
+                && survey.quorum().members().stream()
+                        .filter(member -> member.isVoter() && member.pod() != self)
+                        .allMatch(member -> place.ahead().contains(member.id())
+                                || place.behind().contains(member.id()));
     }
 }

@@ -318,11 +318,12 @@ final class ForwardedRequests {
         }
     }
 
-    /** A client's request, or the one internal type that followers propose. */
+    /** A client's request, or an internal type that followers propose. */
     private static boolean isForwardable(DirectBuffer source, int offset, int length) {
         return RequestFrame.check(source, offset, length) == GoodbyeReason.CLOSING
                 || (MessageSequence.measure(source, offset, offset + length) == length
-                        && RequestType.of(source, offset) == RequestType.TOKEN);
+                        && (RequestType.of(source, offset) == RequestType.TOKEN
+                                || RequestType.of(source, offset) == RequestType.STOP_QUEUE));
     }
 
     /** Handles the leader's reply. */

@@ -103,6 +103,7 @@ final class Handlers {
                     AUTH_CHANGE,
                     TOKEN,
                     FEATURE_LEVEL,
+                    STOP_QUEUE,
                     INDEX_CREATE,
                     INDEX_DROP,
                     INDEX_BUILD,

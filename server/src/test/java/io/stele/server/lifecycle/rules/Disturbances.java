@@ -5,11 +5,15 @@ import io.stele.server.lifecycle.rules.World.Dns;
 import io.stele.server.lifecycle.rules.World.Operation;
 import io.stele.server.lifecycle.rules.World.Pod;
 import io.stele.server.lifecycle.rules.World.Revision;
+import io.stele.server.lifecycle.rules.World.SlowSurvey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What does not happen by itself: faults, and the operator's commands. */
 final class Disturbances {
@@ -28,6 +32,7 @@ final class Disturbances {
             all.addForPod(pod);
         }
         all.addForRelease(podCount);
+        all.addSlowSurveys(podCount);
         return all.events;
     }
 
@@ -48,6 +53,7 @@ final class Disturbances {
                     pod,
                     world -> steps.start(world, pod, writeCount) && crash(world, pod));
         }
+        addAt("delete pod", pod, world -> Steps.askToStop(world, pod));
         addAt("lose volume", pod, world -> loseVolume(world, pod));
         addAt("delete data/*", pod, world -> deleteVisibleFiles(world, pod));
         addAt("delete the superblock", pod, world -> deleteSuperblock(world, pod));
@@ -59,13 +65,19 @@ final class Disturbances {
         for (Kind kind : Kind.values()) {
             addAt(kind.toString(), pod, world -> request(world, pod, kind));
         }
-        addAt("touch force-new-cluster", pod, world -> touch(world.pods[pod]));
+        addAt("touch force-new-cluster", pod, world -> !world.isSurveying(pod) && touch(world.pods[pod]));
     }
 
     private void addForRelease(int podCount) {
         add("lose all volumes", world -> IntStream.range(0, podCount).allMatch(pod -> loseVolume(world, pod)));
         add("lose a majority", world -> IntStream.rangeClosed(0, podCount / 2).allMatch(pod -> loseVolume(world, pod)));
         add("install on copies under other names", Disturbances::installOnCopies);
+        add(
+                "delete two pods",
+                world -> world.replicas() > 2
+                        && world.pods[2].stop == World.Stop.NONE
+                        && Steps.askToStop(world, 1)
+                        && Steps.askToStop(world, 2));
         add("crash all", world -> IntStream.range(0, podCount).allMatch(pod -> crash(world, pod)));
         add("cut off the Jobs", world -> List.of(world.pods).stream().allMatch(Disturbances::cutOff));
         add("crash the bootstrap Job", this::crashJob);
@@ -92,6 +104,38 @@ final class Disturbances {
         add("roll back to the installation", world -> rollBack(world, 0));
     }
 
+    /** One pod, or all, answer now. The others answer when the observer decides. */
+    private void addSlowSurveys(int podCount) {
+        for (int i = World.JOB; i < podCount; i++) {
+            int observer = i;
+            List<Integer> all = IntStream.range(0, podCount).boxed().toList();
+            Stream.concat(
+                            Stream.of(all),
+                            all.stream().filter(pod -> pod != observer).map(List::of))
+                    .forEach(early -> events.add(new Event(
+                            "SURVEY OF " + observer + " SEES " + early, world -> beginSurvey(world, observer, early))));
+        }
+    }
+
+    private static boolean beginSurvey(World world, int observer, List<Integer> early) {
+        boolean isJob = observer == World.JOB;
+        boolean observes = isJob
+                ? world.operation != null
+                : observer < world.replicas()
+                        && (!world.pods[observer].isRunning
+                                || (world.pods[observer].stop == World.Stop.QUEUED && world.isReady(observer)));
+        if (world.slow != null || !observes) {
+            return false;
+        }
+        Map<Integer, Sighting> seen = new TreeMap<>();
+        early.forEach(pod -> seen.put(pod, world.sighting(observer, pod)));
+        boolean mayPass = isJob
+                ? Steps.areMembers(world, world.operation.target().replicas())
+                : !Steps.mustServeWithout(world, observer);
+        world.slow = new SlowSurvey(observer, seen, isJob ? StopPlace.ALONE : world.stopPlace(observer), mayPass);
+        return true;
+    }
+
     private void addAt(String name, int pod, Predicate<World> effect) {
         add(name + " " + pod, world -> pod < world.replicas() && effect.test(world));
     }
@@ -101,6 +145,8 @@ final class Disturbances {
             boolean hasHappened = effect.test(world);
             if (hasHappened) {
                 world.owesCluster = world.hasQuorumOfVolumes();
+                SlowSurvey slow = world.slow;
+                world.slow = slow == null ? null : new SlowSurvey(slow.observer(), slow.seen(), slow.place(), true);
             }
             return hasHappened;
         }));
@@ -174,7 +220,8 @@ final class Disturbances {
                 .toList();
         RecoveryRequest request = new RecoveryRequest(kind, lost, false);
         Pod pod = world.pods[self];
-        if (RecoveryRule.refusal(request, self, pod.cluster >= 0, steps.survey(world, self)) != null) {
+        if (world.isSurveying(self)
+                || RecoveryRule.refusal(request, self, pod.cluster >= 0, steps.survey(world, self)) != null) {
             return false;
         }
         pod.request = request;
@@ -235,6 +282,7 @@ final class Disturbances {
             return false;
         }
         world.operation = operation;
+        world.endSurvey(World.JOB);
         return true;
     }
 }

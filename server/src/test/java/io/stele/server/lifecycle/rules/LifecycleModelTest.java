@@ -51,7 +51,7 @@ class LifecycleModelTest {
             case PAGES_ARE_NO_DATA -> found.startsWith(Steps.BESIDE_ANOTHER);
             case COPY_RESUMES -> found.startsWith(Steps.COPY_RAN);
             case OPEN_PORT_IS_A_MEMBER -> found.startsWith(Steps.NO_RETURN);
-            case RESTARTS_UNCHECKED -> found.startsWith(Steps.STOPPED_NEEDED);
+            case RESTARTS_UNCHECKED, STOPS_RACE -> found.startsWith(Steps.STOPPED_NEEDED);
             case HOOK_HIDES_FAILURE -> found.startsWith(Steps.HOOK_LIED);
             case SURVIVOR_KEEPS_RUNNING -> found.startsWith(Steps.LEFT_OUT);
         };

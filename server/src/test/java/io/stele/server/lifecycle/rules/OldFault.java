@@ -25,5 +25,7 @@ enum OldFault {
     /** A volume without a superblock counts as empty. */
     PAGES_ARE_NO_DATA,
     /** A pod starts any volume that has data. */
-    COPY_RESUMES
+    COPY_RESUMES,
+    /** A pod that wants to stop counts on every member that still answers. */
+    STOPS_RACE
 }

@@ -1,6 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.server.lifecycle.rules.Sighting.State;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,13 +58,26 @@ class RulesTest {
     }
 
     @Test
-    void shouldStopUnlessTheQuorumNeedsTheMemberAndTheOthersStay() {
-        assertNull(StopRule.obstacle(2, survey("QQQ"), Set.of()));
-        assertNull(StopRule.obstacle(2, survey("--m"), Set.of()));
-        assertNull(StopRule.obstacle(0, survey("Q"), Set.of()));
-        assertNotNull(StopRule.obstacle(2, survey("-QQ"), Set.of()));
-        assertNotNull(StopRule.obstacle(2, survey("-mm"), Set.of()));
-        assertNull(StopRule.obstacle(2, survey("-QQ"), Set.of(1)));
+    void shouldStopUnlessTheQuorumNeedsTheMember() {
+        assertNull(StopRule.obstacle(2, survey("QQQ"), StopPlace.ALONE));
+        assertNull(StopRule.obstacle(2, survey("--m"), StopPlace.ALONE));
+        assertNull(StopRule.obstacle(0, survey("Q"), StopPlace.ALONE));
+        assertNotNull(StopRule.obstacle(2, survey("-QQ"), StopPlace.ALONE));
+        assertNotNull(StopRule.obstacle(2, survey("-mm"), StopPlace.ALONE));
+        assertNull(StopRule.obstacle(1, survey("QQ"), StopPlace.ALONE));
+        assertNotNull(StopRule.obstacle(1, new Survey(survey("QQ").pods(), 1), StopPlace.ALONE));
+    }
+
+    @Test
+    void shouldCountOnlyOnMembersThatDidNotAskEarlier() {
+        StopPlace second = new StopPlace(false, List.of(1L), List.of());
+        assertNotNull(StopRule.obstacle(2, survey("QQQ"), StopPlace.PENDING));
+        assertNotNull(StopRule.obstacle(2, survey("QQQ"), second));
+        assertNotNull(StopRule.obstacle(2, survey("QQQQQ"), second));
+        assertNull(StopRule.obstacle(2, survey("-QQQQ"), second));
+        assertNull(StopRule.obstacle(2, survey("QQQ"), new StopPlace(false, List.of(), List.of(1L, 2L))));
+        assertFalse(StopRule.isShutdown(2, survey("Q-Q"), second));
+        assertTrue(StopRule.isShutdown(2, survey("-QQ"), new StopPlace(false, List.of(1L), List.of(2L))));
     }
 
     @Test

@@ -7,10 +7,12 @@ import io.stele.server.lifecycle.rules.World.Cluster;
 import io.stele.server.lifecycle.rules.World.Job;
 import io.stele.server.lifecycle.rules.World.Pod;
 import io.stele.server.lifecycle.rules.World.Revision;
+import io.stele.server.lifecycle.rules.World.Stop;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
 final class Steps {
     static final String UNMEANT = "a cluster began without an operator's act";
     static final String BESIDE_ANOTHER = "a cluster began beside one that lives";
-    static final String STOPPED_NEEDED = "an upgrade stopped a member that the quorum needed";
+    static final String STOPPED_NEEDED = "a member that the quorum needed got permission to stop";
     static final String HOOK_LIED = "the hook succeeded, but the pods are not the members";
     static final String UNSEEN = "a recovery gave up data that it had not seen, and that the operator had not named";
     static final String COPY_RAN = "a copy started with the member list of its original";
@@ -39,19 +41,30 @@ final class Steps {
         List<Event> events = new ArrayList<>();
         for (int i = 0; i < podCount; i++) {
             int pod = i;
-            events.add(new Event("step " + pod, world -> start(world, pod, ALL_WRITES)));
+            events.add(surveying("step " + pod, pod, world -> start(world, pod, ALL_WRITES)));
+            events.add(new Event("join or leave the stop queue " + pod, world -> queue(world, pod)));
+            events.add(new Event("preStop " + pod, world -> preStop(world, pod)));
+            events.add(new Event("exit " + pod, world -> exit(world, pod)));
             events.add(new Event("catch up or promote " + pod, world -> replicate(world, pod)));
             events.add(new Event("invite from " + pod, world -> invite(world, pod)));
             events.add(new Event("notice removal " + pod, world -> noticeRemoval(world, pod)));
             events.add(new Event("watch request " + pod, world -> watchRequest(world, pod)));
         }
         events.add(new Event("bootstrap Job", this::runJob));
-        events.add(new Event("hook", this::runHook));
-        events.add(new Event("roll out", this::rollOut));
+        events.add(surveying("hook", World.JOB, this::runHook));
+        events.add(new Event("roll out", Steps::rollOut));
         events.add(new Event("partition ends", Steps::endPartition));
         events.add(new Event("DNS catches up", Steps::refreshDns));
         events.add(new Event("requests expire", this::expireRequests));
         return events;
+    }
+
+    /** An event that uses up its observer's slow survey. */
+    private static Event surveying(String name, int observer, Predicate<World> effect) {
+        return new Event(name, world -> {
+            boolean hasHappened = effect.test(world);
+            return world.endSurvey(observer) || hasHappened;
+        });
     }
 
     /** The rule for a state in which nothing more happens by itself. */
@@ -172,9 +185,13 @@ final class Steps {
     private static void join(World world, int self, Survey survey) {
         Pod pod = world.pods[self];
         pod.erase();
-        pod.cluster = world.pods[survey.pods().indexOf(survey.quorum())].cluster;
-        pod.memberId = survey.quorum().listedAt(self).id();
-        pod.isRunning = true;
+        int asked = survey.pods().indexOf(survey.quorum());
+        ListedMember listed = world.sighting(self, asked).listedAt(self); // the server asks again
+        if (listed != null) {
+            pod.cluster = world.pods[asked].cluster;
+            pod.memberId = listed.id();
+            pod.isRunning = true;
+        }
     }
 
     private static void bootstrap(World world, int self) {
@@ -226,7 +243,10 @@ final class Steps {
         }
         for (int other = 0; other < world.replicas(); other++) {
             Pod owner = world.pods[other];
-            boolean isSeen = other == self || owner.isRunning || (owner.isCopy && pod.isCopy);
+            boolean isSeen = other == self
+                    || owner.isRunning
+                    || world.survey(self, world.replicas()).pod(other).hasMember()
+                    || (owner.isCopy && pod.isCopy);
             require(!owner.hasState || isSeen || pod.request.lostPods().contains(World.name(other)), UNSEEN);
         }
     }
@@ -393,9 +413,16 @@ final class Steps {
         boolean restarts = target.template() != world.revision().template() && fault != OldFault.RESTARTS_UNCHECKED;
         ResizeRule.Step step = ResizeRule.decide(survey, world.replicas(), restarts);
         int asked = survey.quorum() == null ? -1 : survey.pods().indexOf(survey.quorum());
+        // The server refuses a change that a slow survey has made obsolete.
+        boolean isCurrent = asked >= 0
+                && world.isLed(asked)
+                && step.pod() >= 0
+                && Objects.equals(
+                        world.sighting(World.JOB, asked).listedAt(step.pod()),
+                        survey.quorum().listedAt(step.pod()));
         boolean hasProgress = switch (step.action()) {
-            case ADD -> add(world, asked, step.pod());
-            case REMOVE -> remove(world, asked, step.pod());
+            case ADD -> isCurrent && add(world, asked, step.pod());
+            case REMOVE -> isCurrent && remove(world, asked, step.pod());
             case DONE, WAIT -> false;
         };
         if (hasProgress) {
@@ -403,21 +430,23 @@ final class Steps {
         }
         boolean hides = fault == OldFault.HOOK_HIDES_FAILURE && target.replicas() == world.replicas();
         if (step.action() == ResizeRule.Action.DONE || hides) {
-            checkMembers(world, target.replicas());
+            boolean isRight = areMembers(world, target.replicas());
+            require(isRight || world.isExcused(World.JOB), HOOK_LIED);
             apply(world);
+            // A known limit: a shrink deletes the pod of a voter that was added after the hook's last survey.
+            world.owesCluster &= isRight || world.hasQuorumOfVolumes();
         }
         world.operation = null;
         return true;
     }
 
-    private static void checkMembers(World world, int replicas) {
+    static boolean areMembers(World world, int replicas) {
         int[] serving =
                 IntStream.range(0, world.clusters.size()).filter(world::serves).toArray();
-        if (serving.length == 1 && world.isInDns(serving[0])) {
-            for (int pod = 0; pod < world.pods.length; pod++) {
-                require((world.clusters.get(serving[0]).memberIds[pod] != 0) == (pod < replicas), HOOK_LIED);
-            }
-        }
+        return serving.length != 1
+                || !world.isInDns(serving[0])
+                || IntStream.range(0, world.pods.length)
+                        .allMatch(pod -> (world.clusters.get(serving[0]).memberIds[pod] != 0) == (pod < replicas));
     }
 
     private static void apply(World world) {
@@ -439,10 +468,10 @@ final class Steps {
     }
 
     /** As a StatefulSet of parallel pods: it waits for the later pods only. */
-    private boolean rollOut(World world) {
+    private static boolean rollOut(World world) {
         for (int pod = world.replicas() - 1; pod >= 0; pod--) {
             if (world.pods[pod].isOutdated) {
-                return stop(world, pod);
+                return askToStop(world, pod);
             }
             if (!world.isReady(pod)) {
                 break;
@@ -451,25 +480,79 @@ final class Steps {
         return false;
     }
 
-    private boolean stop(World world, int self) {
-        if (fault != OldFault.RESTARTS_UNCHECKED
-                && StopRule.obstacle(self, world.survey(self, world.replicas()), Set.of()) != null) {
+    static boolean askToStop(World world, int self) {
+        if (world.pods[self].stop != Stop.NONE) {
             return false;
         }
+        if (world.pods[self].isRunning) {
+            world.pods[self].stop = Stop.ASKED;
+        } else {
+            world.restart(self);
+        }
+        return true;
+    }
+
+    /** As StopQueueKeeper. */
+    private static boolean queue(World world, int self) {
+        Pod pod = world.pods[self];
+        if (!world.isLed(self)) {
+            return false;
+        }
+        Cluster cluster = world.clusters.get(pod.cluster);
+        if (pod.stop != Stop.ASKED && !(pod.stop == Stop.NONE && cluster.stopQueue.contains(pod.memberId))) {
+            return false;
+        }
+        cluster.stopQueue = new ArrayList<>(cluster.stopQueue);
+        cluster.stopQueue.remove(Long.valueOf(pod.memberId));
+        if (pod.stop == Stop.ASKED) {
+            cluster.stopQueue.add(pod.memberId);
+            pod.stop = Stop.QUEUED;
+        }
+        return true;
+    }
+
+    private static boolean exit(World world, int self) {
+        if (world.pods[self].stop != Stop.PERMITTED) {
+            return false;
+        }
+        world.restart(self);
+        return true;
+    }
+
+    private boolean preStop(World world, int self) {
+        Pod own = world.pods[self];
+        if (own.stop == Stop.NONE || own.stop == Stop.PERMITTED) {
+            return false;
+        }
+        StopPlace place = fault == OldFault.STOPS_RACE ? StopPlace.ALONE : world.stopPlace(self);
+        Survey survey = world.survey(self, world.replicas());
+        if (fault != OldFault.RESTARTS_UNCHECKED && StopRule.obstacle(self, survey, place) != null) {
+            return world.endSurvey(self);
+        }
         int cluster = world.pods[self].cluster;
-        boolean mustServe = world.isReady(self)
+        boolean mustServe = mustServeWithout(world, self) && !world.isExcused(self);
+        own.stop = Stop.PERMITTED;
+        world.endSurvey(self);
+        if (!mustServe) {
+            return exit(world, self);
+        }
+        int leftCount = world.voterCount(cluster, pod -> world.isReady(pod) && world.pods[pod].stop != Stop.PERMITTED);
+        require(leftCount >= world.clusters.get(cluster).majority(), STOPPED_NEEDED);
+        return true;
+    }
+
+    static boolean mustServeWithout(World world, int self) {
+        int cluster = world.pods[self].cluster;
+        return world.isReady(self)
                 && world.isInDns(cluster)
-                && IntStream.range(0, world.pods.length)
-                                .filter(pod -> world.clusters.get(cluster).memberIds[pod] != 0)
+                && Arrays.stream(world.clusters.get(cluster).memberIds)
+                                .filter(id -> id != 0)
                                 .count()
                         >= 3
                 && IntStream.range(0, world.clusters.size())
                                 .filter(world::serves)
                                 .count()
                         == 1;
-        world.restart(self);
-        require(!mustServe || world.serves(cluster), STOPPED_NEEDED);
-        return true;
     }
 
     private static boolean endPartition(World world) {

@@ -4,6 +4,7 @@ import io.stele.server.lifecycle.rules.Sighting.State;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
@@ -25,12 +26,31 @@ final class World {
         FOREIGN_MEMBER
     }
 
+    /** How far a pod that was told to stop has come. */
+    enum Stop {
+        NONE,
+        ASKED,
+        QUEUED,
+        PERMITTED
+    }
+
+    /**
+     * A survey that has begun, and whose observer decides later.
+     *
+     * @param seen the answers so far, by pod
+     * @param place the observer's place in the stop queue when it began
+     * @param isExcused whether the hook or the stop could rightly pass when it began, or a fault or command has
+     * followed its answers. No rule can know of those. It excuses no new cluster.
+     */
+    record SlowSurvey(int observer, Map<Integer, Sighting> seen, StopPlace place, boolean isExcused) {}
+
     /** A pod and its volume. */
     static final class Pod implements Cloneable {
         boolean isRunning;
         boolean isFar;
         boolean isOutdated;
         Dns dns = Dns.RIGHT;
+        Stop stop = Stop.NONE;
         long bootId = 1;
         long seenRound;
 
@@ -89,6 +109,7 @@ final class World {
         long[] memberIds;
         int voters;
         int started;
+        List<Long> stopQueue = List.of();
 
         /** The ID that each pod's member had last, so that IDs do not depend on the order of additions. */
         long[] lastIds;
@@ -99,6 +120,7 @@ final class World {
             copy.memberIds = memberIds.clone();
             copy.voters = voters;
             copy.started = started;
+            copy.stopQueue = stopQueue;
             copy.lastIds = lastIds.clone();
             return copy;
         }
@@ -140,6 +162,7 @@ final class World {
     List<Revision> history = List.of();
     Operation operation;
     Job job;
+    SlowSurvey slow;
 
     /** Whether a cluster must serve in the end, if no more faults or acts follow. */
     boolean owesCluster;
@@ -161,6 +184,7 @@ final class World {
         copy.history = history;
         copy.operation = operation;
         copy.job = job;
+        copy.slow = slow;
         copy.owesCluster = owesCluster;
         return copy;
     }
@@ -178,6 +202,8 @@ final class World {
     }
 
     void restart(int pod) {
+        endSurvey(pod);
+        pods[pod].stop = Stop.NONE;
         pods[pod].isRunning = false;
         pods[pod].isOutdated = false;
         pods[pod].seenRound = 0;
@@ -299,12 +325,42 @@ final class World {
     Survey survey(int observer, int wantedReplicas) {
         List<Sighting> sightings = new ArrayList<>(pods.length);
         for (int pod = 0; pod < pods.length; pod++) {
-            sightings.add(sighting(observer, pod));
+            sightings.add(
+                    isSurveying(observer) && slow.seen().containsKey(pod)
+                            ? slow.seen().get(pod)
+                            : sighting(observer, pod));
         }
         return new Survey(sightings, wantedReplicas);
     }
 
-    private Sighting sighting(int observer, int number) {
+    boolean isSurveying(int observer) {
+        return slow != null && slow.observer() == observer;
+    }
+
+    boolean isExcused(int observer) {
+        return isSurveying(observer) && slow.isExcused();
+    }
+
+    boolean endSurvey(int observer) {
+        boolean wasSurveying = isSurveying(observer);
+        slow = wasSurveying ? null : slow;
+        return wasSurveying;
+    }
+
+    StopPlace stopPlace(int self) {
+        Pod pod = pods[self];
+        if (isSurveying(self)) {
+            return slow.place();
+        }
+        if (pod.stop != Stop.QUEUED || !isListed(self)) {
+            return isLed(self) ? StopPlace.PENDING : StopPlace.ALONE;
+        }
+        List<Long> queue = clusters.get(pod.cluster).stopQueue;
+        int own = queue.indexOf(pod.memberId);
+        return new StopPlace(false, queue.subList(0, own), queue.subList(own + 1, queue.size()));
+    }
+
+    Sighting sighting(int observer, int number) {
         Pod pod = pods[number];
         State absence = null;
         if (number == observer && !pod.isRunning) {
@@ -335,6 +391,7 @@ final class World {
                     .append(bits(
                             pod.isRequestUrgent, pod.isPermitMeant, pod.isRequestMeant, pod.isUnreadable, pod.isCopy))
                     .append(pod.dns.name().charAt(0))
+                    .append(pod.stop.name().charAt(0))
                     .append((char) pod.invited)
                     .append((char) (pod.cluster + 1))
                     .append((char) pod.memberId);
@@ -346,6 +403,7 @@ final class World {
         for (Cluster cluster : clusters) {
             key.append('c').append((char) cluster.id).append((char) cluster.voters);
             key.append((char) cluster.started);
+            cluster.stopQueue.forEach(id -> key.append('q').append((char) id.longValue()));
             for (int pod = 0; pod < pods.length; pod++) {
                 key.append((char) cluster.memberIds[pod]).append((char) cluster.lastIds[pod]);
             }
@@ -368,12 +426,30 @@ final class World {
                         pods[i].seenRound == permit.round() && !permit.bootIds().contains(0L)));
             }
         }
+        if (slow != null) {
+            key.append('s')
+                    .append(slow.observer())
+                    .append(bits(slow.isExcused(), slow.place().isPending()))
+                    .append(slow.place().ahead());
+            slow.seen().values().forEach(seen -> append(key, seen));
+        }
         return key.append(bits(owesCluster)).toString();
     }
 
     private static void append(StringBuilder key, Revision revision) {
         key.append((char) revision.replicas()).append((char) revision.template());
         key.append(bits(revision.isAlways(), revision.hasBootstrapJob()));
+    }
+
+    private static void append(StringBuilder key, Sighting seen) {
+        key.append(seen.name())
+                .append(seen.state())
+                .append((char) seen.clusterId())
+                .append((char) seen.memberId());
+        key.append(bits(seen.isEmpty()))
+                .append(seen.misplaced() == null ? 0 : seen.misplaced().hashCode());
+        seen.members()
+                .forEach(member -> key.append((char) member.id()).append(bits(member.isVoter(), member.isStarted())));
     }
 
     private static char bits(boolean... flags) {
