@@ -22,7 +22,8 @@ import org.slf4j.event.Level;
 
 /** Takes the steps of {@link ResizeRule}. Only a step that changes the members needs the administrator's login. */
 public final class ResizeJob {
-    private static final long POLL_MS = 1_000;
+    /** Short, because with {@code kubectl apply} a deleted pod is waiting for its member's removal. */
+    private static final long POLL_MS = 250;
 
     /** Longer than the server's own timeout, so that its reason arrives. */
     private static final int CHANGE_TIMEOUT_MS = 15_000;

@@ -73,6 +73,23 @@ class StopQueueTest {
     }
 
     @Test
+    void shouldNotRemoveAVoterOnWhichAStoppingMemberCounts() {
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member leader = cluster.leader();
+            Member first = cluster.follower();
+            Member second = cluster.beside(leader, first);
+            keeper(first).want(7);
+            cluster.until("one is queued", () -> queue(leader).size() == 1);
+            keeper(second).want(8);
+            cluster.until("both are queued", () -> queue(leader).size() == 2);
+            String refusal = leader.change(MemberOperation.REMOVE, second.id(), "");
+            assertTrue(refusal.contains("unhealthy"), refusal);
+            leader.change(MemberOperation.REMOVE, first.id(), "");
+            assertEquals(2, leader.machine().members().membership().voterCount());
+        }
+    }
+
+    @Test
     void shouldProposeNothingBelowItsFeatureLevel() {
         try (SimCluster cluster = new SimCluster(
                 3,

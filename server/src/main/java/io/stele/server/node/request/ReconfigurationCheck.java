@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.cluster.StopQueue;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
 import io.stele.server.node.envelope.Envelope;
@@ -23,6 +24,7 @@ final class ReconfigurationCheck {
     private final Peers peers;
     private final List<MemberRecord> members;
     private final Membership membership;
+    private final List<StopQueue.Entry> stopQueue;
 
     ReconfigurationCheck(NodeConfig config, RaftStatus raft, StateView state, Peers peers) {
         this.config = config;
@@ -30,6 +32,7 @@ final class ReconfigurationCheck {
         this.peers = peers;
         members = state.machine().members().members();
         membership = state.machine().members().membership();
+        stopQueue = state.machine().members().stopQueue();
     }
 
     /** Whether a member other than this one has one of the URLs. */
@@ -101,7 +104,19 @@ final class ReconfigurationCheck {
             return ApiError.MEMBERS_NOT_STARTED;
         }
         boolean isDown = memberId != raft.memberId() && !peers.isConnected(memberId);
-        return isDown || connectedVoters(memberId) >= remaining / 2 + 1 ? null : ApiError.UNHEALTHY;
+        return isDown || connectedVoters(memberId) - stoppingBefore(memberId) >= remaining / 2 + 1
+                ? null
+                : ApiError.UNHEALTHY;
+    }
+
+    /** The connected voters that may have got permission to stop because they count on this member. */
+    private long stoppingBefore(long memberId) {
+        return stopQueue.stream()
+                .mapToLong(StopQueue.Entry::memberId)
+                .takeWhile(id -> id != memberId)
+                .distinct()
+                .filter(id -> membership.isVoter(id) && (id == raft.memberId() || peers.isConnected(id)))
+                .count();
     }
 
     /** Checked also without {@code --strict-reconfig-check}. The caller adds {@link #isQuorumHeard}. */
