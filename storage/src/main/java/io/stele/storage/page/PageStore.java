@@ -191,6 +191,7 @@ public final class PageStore implements AutoCloseable {
     public ReadView pin() {
         valueWriter.flush();
         long pinned = mutatedInEpoch ? freeze() : epoch - 1;
+        assert pinned >= durable.epoch && pinned < epoch : "a view of epoch " + pinned + " could be written to";
         frozen.pin(pinned);
         UnsafeBuffer userMetadataCopy = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
         userMetadataCopy.putBytes(0, userMetadata, 0, USER_METADATA_BYTES);
@@ -227,6 +228,7 @@ public final class PageStore implements AutoCloseable {
         meta.usedBlocks = map.liveCount();
         meta.removedBytes = reclaimer.removedBytes();
         meta.epoch = freeze();
+        assert meta.fileBlocks * blockBytes <= file.length() : "a root covers space that is not allocated";
         mutatedSinceBegin = false;
         rotation.onBegin();
         writes.add(DiskWrites.Cause.TREE_PAGES, 2 * PageDescriptor.META_BYTES);
@@ -240,6 +242,8 @@ public final class PageStore implements AutoCloseable {
         if (checkpoint != running || !checkpoint.isDone()) {
             throw new IllegalStateException("not the checkpoint that was begun and run");
         }
+        assert checkpoint.meta.sequence == durable.sequence + 1 : "the two roots do not alternate";
+        assert checkpoint.meta.epoch > durable.epoch && checkpoint.meta.epoch < epoch : "the new root is not frozen";
         running = null;
         durable = checkpoint.meta;
         pages.table().trim(durable.epoch);
@@ -530,6 +534,8 @@ public final class PageStore implements AutoCloseable {
             supply.grow();
             block = map.allocate(count);
         }
+        assert isUnfrozen(epoch) : "pages are written in the frozen epoch " + epoch;
+        assert block + count <= map.capacity() : "block " + block + " lies beyond the allocated file";
         cache.prepareForStores(block, count);
         space.noteAllocated(block, count, true);
         onWritten(block, count, DiskWrites.Cause.TREE_PAGES);
@@ -548,9 +554,11 @@ public final class PageStore implements AutoCloseable {
     }
 
     void free(int block, int count, long bornEpoch) {
+        assert bornEpoch <= epoch : "block " + block + " is of the future epoch " + bornEpoch;
         pages.onFreed(block);
         map.unlink(block, count);
         if (bornEpoch == epoch) {
+            assert mutatedInEpoch && isUnfrozen(bornEpoch) : "block " + block + " is reused under a root or a view";
             map.release(block, count);
         } else {
             freed.add(block, count, bornEpoch, epoch);
@@ -572,6 +580,11 @@ public final class PageStore implements AutoCloseable {
             length = Math.min(length, TreeWriter.keyLengthMax(branchBytes));
         }
         return length;
+    }
+
+    /** Whether neither the durable root nor the checkpoint under way can reach pages of this epoch. */
+    private boolean isUnfrozen(long bornEpoch) {
+        return bornEpoch > durable.epoch && (running == null || bornEpoch > running.meta.epoch);
     }
 
     private long freeze() {

@@ -229,6 +229,7 @@ public final class Wal implements AutoCloseable {
                 forgetUnwritten();
             }
         }
+        assert active.position(tail) > appendedPosition.get() : "a flush has overwritten published records";
         appendedPosition.setRelease(active.position(tail));
     }
 
@@ -354,6 +355,7 @@ public final class Wal implements AutoCloseable {
                 entries.contains(keep) ? WalDescriptor.generation(entries.position(keep)) : active.generation();
         long keptSegments = keptBytes / context.segmentLength();
         pool.noteReleased(releaseSegmentsBefore(Math.min(generation, active.generation() - keptSegments)));
+        assert entries.firstIndex() <= keep : "entry " + keep + " was released before a checkpoint covered it";
     }
 
     private int releaseSegmentsBefore(long wanted) {
@@ -369,6 +371,7 @@ public final class Wal implements AutoCloseable {
         entries.release(first, term(first - 1));
         while (oldestGeneration < generation) {
             int slot = slot(oldestGeneration);
+            assert segments[slot] != active && segments[slot] != syncSegment : "a segment in use is recycled";
             pool.retire(segments[slot]);
             segments[slot] = null;
             oldestGeneration++;
@@ -462,6 +465,8 @@ public final class Wal implements AutoCloseable {
             return;
         }
         WalSegment first = syncSegment;
+        assert position < target : "the durable position " + position + " is beyond the appended one, " + target;
+        assert first.generation() == WalDescriptor.generation(position) : "the fsync would skip a segment";
         WalSegment last = first;
         first.sync();
         while (last.generation() < WalDescriptor.generation(target)) {
@@ -469,6 +474,7 @@ public final class Wal implements AutoCloseable {
             last.sync();
         }
         noteDurable(WalDescriptor.offset(position), target);
+        assert syncSegment == last : "records count as durable in a segment that was not synced";
         durablePosition.set(target);
         if (last != first) {
             headersDue = true;
@@ -547,6 +553,8 @@ public final class Wal implements AutoCloseable {
         record.term = term;
         record.previousDigest = digest;
         record.durablePosition = durablePosition.get();
+        assert record.durablePosition <= active.position(tail) : "a record would overwrite durable ones";
+        assert WalDescriptor.frameLength(length) <= active.capacity() - tail : "a record ends beyond allocated space";
         int offset = tail;
         digest = batch.seal(at, active, offset, record, checksum);
         tail += WalDescriptor.frameLength(length);
@@ -558,6 +566,7 @@ public final class Wal implements AutoCloseable {
         WalSegment full = active;
         int end = tail;
         WalSegment next = pool.acquire(frameLength);
+        assert next.generation() == full.generation() + 1 : "segment " + next.name() + " leaves a gap in the log";
         // The sync thread follows the link only after seeing a position beyond it, which flush() publishes after this.
         full.continueIn(next, end);
         activate(next);
