@@ -52,6 +52,9 @@ final class LeaderRole {
     // Role changes
 
     void begin() {
+        assert !raft.hasVoteFloor() : "leads although it may lack entries that it has acknowledged";
+        assert log.lastTerm() < raft.term() : "term " + raft.term() + " has had a leader already";
+        assert reads.isEmpty() : "reads of an earlier term would be confirmed by the rounds of this one";
         progress.reset(raft.membership(), log.lastIndex() + 1);
         window.reset(log.lastIndex());
         round = 0;
@@ -240,6 +243,7 @@ final class LeaderRole {
         Progress self = progress.get(config.memberId());
         if (self != null) {
             self.onOwnDurable(log.durable());
+            assert self.match() == log.durable() : "the leader counts itself beyond its own fsync";
         }
         advanceCommit();
     }
@@ -247,6 +251,7 @@ final class LeaderRole {
     private void advanceCommit() {
         long agreed = progress.committed();
         if (agreed >= firstOwnIndex && agreed > log.committed() && agreed != Long.MAX_VALUE) {
+            assert log.term(agreed) == raft.term() : "entry " + agreed + " of an earlier term is committed by count";
             raft.commitTo(agreed);
             window.commitTo(agreed);
             replicator.wake();
@@ -310,12 +315,15 @@ final class LeaderRole {
     private void confirmReads() {
         confirmedRound = Math.max(confirmedRound, progress.confirmedRound());
         while (reads.isConfirmed(confirmedRound)) {
+            assert reads.readIndex() >= firstOwnIndex : "a read may miss writes of earlier terms";
+            assert reads.readIndex() <= log.committed() : "a read may see writes that are not committed";
             raft.outbox().confirmRead(reads.requestId(), reads.reader(), reads.readIndex());
             reads.removeFirst();
         }
     }
 
     private long append(byte type, DirectBuffer payload, int offset, int length) {
+        assert raft.role() == Role.LEADER && raft.outbox().isHardStateDurable() : "appends without being elected";
         long logIndex = log.append(raft.term(), type, payload, offset, length);
         window.add(logIndex, length);
         replicator.wake();
