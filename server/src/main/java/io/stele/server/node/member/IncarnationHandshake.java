@@ -126,13 +126,12 @@ public final class IncarnationHandshake {
             nextSendNs = nowNs;
             nextRepeatNs = nowNs;
         }
-        if (nowNs - nextSendNs < 0) {
+        if (metadata.publishStaged()) {
+            nextRepeatNs = nowNs; // this member's incarnation number may have risen, or a peer waits for its own
+        } else if (nowNs - nextSendNs < 0) {
             return 0;
         }
         nextSendNs = nowNs + SEND_INTERVAL_NS;
-        if (metadata.publishStaged()) {
-            nextRepeatNs = nowNs; // the incarnation number may have risen
-        }
         checkComplete(nowNs);
         address.doWork(isComplete, nowNs);
         origins.expire(nowNs);
