@@ -67,6 +67,9 @@ final class ClusterOptions {
     /** From this seed on, half of the clusters have disks whose reads, writes or syncs are slow or hang. */
     static final long SLOW_DISK_SEEDS_FROM = 6_000_000_000_000L;
 
+    /** From this seed on, every cluster has a lasting {@link Environment}. */
+    static final long ENVIRONMENT_SEEDS_FROM = 7_000_000_000_000L;
+
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String EXACTLY_ONCE_KEYS = "~once/";
 
@@ -105,6 +108,7 @@ final class ClusterOptions {
     final long cycleNs;
     final long walRetainedBytes;
     final NetworkFaultOptions networkFaults;
+    final Environment environment;
 
     /** Average time between two changes of the membership; 0: there are none. */
     final long membershipChangeIntervalNs;
@@ -214,6 +218,7 @@ final class ClusterOptions {
             workload.weight(Kind.COMPACT, Math.min(workload.weight(Kind.COMPACT), 1 + indexing.nextInt(5)));
         }
         backup = BackupOptions.draw(prng, chaosNs);
+        environment = Environment.draw(prng, memberCount);
     }
 
     /** Makes values as long as the model's memory allows. */
@@ -296,6 +301,7 @@ final class ClusterOptions {
                 + (hostsReportUnreachable ? ", hosts report unreachable ports" : "")
                 + (rolloutNs > 0 ? ", rolling upgrade" : "")
                 + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "")
+                + (environment.equals(Environment.NONE) ? "" : ", " + environment)
                 + (backup == null ? "" : ", " + backup);
     }
 

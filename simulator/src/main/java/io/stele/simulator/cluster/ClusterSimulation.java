@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class ClusterSimulation {
     /** Seeds from here on have the newest faults. */
-    public static final long FIRST_SEED = ClusterOptions.SLOW_DISK_SEEDS_FROM;
+    public static final long FIRST_SEED = ClusterOptions.ENVIRONMENT_SEEDS_FROM;
 
     /** Seeds from here on use every feature that clients see. */
     public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
@@ -74,6 +74,7 @@ public final class ClusterSimulation {
         Administrator administrator = world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);
         faultPhase.accept(this);
         nemesis.end();
+        world.endEnvironment();
         world.rollout.finish();
         new Recovery(world, administrator, world.random(Decision.FAULT, 11)).run();
         world.answers.checkHistories();

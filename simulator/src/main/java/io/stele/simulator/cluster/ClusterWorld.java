@@ -67,6 +67,9 @@ public final class ClusterWorld {
     private long turnCount;
     private long lastCorrelationId;
 
+    /** In force during the faults and the {@link ProgressCheck}. */
+    Environment environment;
+
     /** Whether the fault phase is over. */
     boolean isFaultPhaseOver;
 
@@ -77,6 +80,7 @@ public final class ClusterWorld {
         this.prng = prng;
         this.options = options;
         this.ports = ports;
+        environment = options.environment;
         timeline = new Timeline(time, listener);
         networkFaults = new NetworkFaults(this, options.networkFaults);
         network = new SimPeerNetwork(time, networkFaults).sealed(options.sealsFrames());
@@ -114,6 +118,12 @@ public final class ClusterWorld {
     /** Adds a line to the timeline. */
     void log(String line) {
         timeline.log(line);
+    }
+
+    void endEnvironment() {
+        environment = Environment.NONE;
+        network.deliverAll();
+        members.forEach(SimMember::resume);
     }
 
     /** Starts a member that has been added to the cluster. */

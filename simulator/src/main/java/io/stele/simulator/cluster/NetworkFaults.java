@@ -96,6 +96,8 @@ final class NetworkFaults implements SimPeerFaults {
             return -1;
         }
         long delayNs = isFair ? Math.min(options.delayNs, MS_NS) : delayNs(random, isLater);
+        SimMember sender = world.memberById(from);
+        delayNs += sender.blockedNs() + world.environment.oneWayNs(sender, world.memberById(to));
         long nowNs = world.time.nanoTime();
         if (clogUntilNs[link] > nowNs) {
             delayNs += clogUntilNs[link] - nowNs;

@@ -95,6 +95,12 @@ final class Recovery {
         if (administrator != null) {
             world.runUntil("automatic promotions", TIMEOUT_NS, administrator::arePromotionsDone);
         }
+        // A member that meets a damaged page stops serving, and so cannot be counted on for a quorum.
+        if (!world.options.environment.equals(Environment.NONE)
+                && all.stream().noneMatch(member -> member.rot.isDamaged())) {
+            new ProgressCheck(world, world.options.environment).run();
+            serve(all);
+        }
         readHistories(all);
         world.runUntil("the ends of all leases", LEASES_NS, world.leases::areAllOver);
         if (world.options.backup != null) {

@@ -32,7 +32,9 @@ import io.stele.transport.client.sim.SimClientLink;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -42,6 +44,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SimMember {
     private static final long PAGES_PERIOD_NS = 20 * MS_NS;
     private static final long WRITER_PERIOD_NS = 500 * MS_NS;
+    private static final int SUPERBLOCK_SYNCS = 2;
 
     public final int number;
     public final String name;
@@ -61,6 +64,7 @@ public final class SimMember {
     private final int syncSlot;
     private final int checkpointSlot;
     private final int writerSlot;
+    private final int spaceSlot;
     private final SplittableRandom random;
     /** Null if all pages stay cached. */
     private MemberPageCache pageCache;
@@ -83,6 +87,17 @@ public final class SimMember {
 
     private boolean isClosing;
 
+    /** Until when each thread, by its slot, waits for syncs of the {@link Environment}. */
+    private final Map<Integer, Long> syncingUntilNs = new HashMap<>();
+
+    /** The disk's syncs that have been charged to a thread, and what those of the current duty cycle took. */
+    private long chargedSyncs;
+
+    private long blockedNs;
+
+    /** The syncs that each thread has waited for ahead of its next step. */
+    private final Map<Integer, Integer> begunSyncs = new HashMap<>();
+
     /** Whether it will not start again. */
     boolean isGone;
 
@@ -99,6 +114,7 @@ public final class SimMember {
         syncSlot = world.scheduler.add(() -> turn(this::stepSyncAgent));
         checkpointSlot = world.scheduler.add(() -> turn(this::stepCheckpointAgent));
         writerSlot = world.scheduler.add(() -> turn(this::stepWriterAgent));
+        spaceSlot = world.scheduler.add(() -> turn(this::stepSpaceAgent));
         backup = world.options.backup == null ? null : new MemberBackup(world, this);
         boolean isCold = world.prng.seed() >= ClusterOptions.COLD_SEEDS_FROM
                 && world.prng.stream(Decision.PAGE_CACHE, 0, 1).nextInt(4) > 0;
@@ -236,6 +252,9 @@ public final class SimMember {
         world.scheduler.set(syncSlot, nowNs + world.options.fsyncNs);
         world.scheduler.set(checkpointSlot, nowNs + random.nextLong(PAGES_PERIOD_NS));
         world.scheduler.set(writerSlot, nowNs + WRITER_PERIOD_NS);
+        world.scheduler.set(spaceSlot, nowNs);
+        syncingUntilNs.clear();
+        begunSyncs.clear();
     }
 
     private PeerLink peers(PeerIdentity identity) {
@@ -279,6 +298,7 @@ public final class SimMember {
 
     /** Ends a pause or a disk stall early. */
     void resume() {
+        syncingUntilNs.clear();
         pausedUntilNs = 0;
         delay.end();
         if (isUp()) {
@@ -287,13 +307,31 @@ public final class SimMember {
             world.scheduler.sooner(syncSlot, nowNs);
             world.scheduler.sooner(checkpointSlot, nowNs);
             world.scheduler.sooner(writerSlot, nowNs);
+            world.scheduler.sooner(spaceSlot, nowNs);
             if (pageCache != null) {
                 pageCache.resume();
             }
         }
     }
 
+    /** How long the running thread has waited for syncs in this turn. What it sends now leaves that much later. */
+    long blockedNs() {
+        blockedNs += world.environment.syncsNs(this, disk.syncCount() - chargedSyncs, random);
+        chargedSyncs = disk.syncCount();
+        return blockedNs;
+    }
+
+    private void block(int slot, long durationNs) {
+        syncingUntilNs.put(slot, world.time.nanoTime() + durationNs);
+    }
+
+    private boolean isSyncing(int slot) {
+        return isLate(slot, syncingUntilNs.getOrDefault(slot, 0L));
+    }
+
     private void turn(Runnable move) {
+        chargedSyncs = disk.syncCount();
+        blockedNs = 0;
         try {
             move.run();
         } catch (SimCrash crash) {
@@ -325,11 +363,13 @@ public final class SimMember {
     }
 
     private boolean isLate(int process, Calls calls) {
-        return isLate(process, pausedUntilNs) || isLate(process, delay.endOfCallNs(calls, world.time.nanoTime()));
+        return isLate(process, pausedUntilNs)
+                || isSyncing(process)
+                || isLate(process, delay.endOfCallNs(calls, world.time.nanoTime()));
     }
 
     private void stepNodeAgent() {
-        if (!isUp() || isLate(nodeSlot, pausedUntilNs)) {
+        if (!isUp() || isLate(nodeSlot, pausedUntilNs) || isSyncing(nodeSlot)) {
             return;
         }
         noteGap();
@@ -339,6 +379,7 @@ public final class SimMember {
         if (isLong) {
             clock.pass(0, 0);
         }
+        block(nodeSlot, blockedNs());
         world.ports.afterTurn(node);
         long nowNs = world.time.nanoTime();
         observe();
@@ -354,7 +395,7 @@ public final class SimMember {
             wakeSyncAgent();
         }
         if (node.log().wantsWork()) {
-            world.scheduler.sooner(checkpointSlot, nowNs + world.options.fsyncNs);
+            world.scheduler.sooner(spaceSlot, nowNs + world.options.fsyncNs);
         }
         long waitNs = work > 0 ? world.options.cycleNs : node.nodeAgent().dueNs(sleepNs());
         world.scheduler.sooner(nodeSlot, nowNs + waitNs);
@@ -407,7 +448,7 @@ public final class SimMember {
     }
 
     boolean isPaused() {
-        return pausedUntilNs > world.time.nanoTime();
+        return Math.max(pausedUntilNs, syncingUntilNs.getOrDefault(nodeSlot, 0L)) > world.time.nanoTime();
     }
 
     private void observe() {
@@ -439,6 +480,11 @@ public final class SimMember {
         if (!isUp() || isLate(syncSlot, Calls.WAL_SYNCS)) {
             return;
         }
+        boolean savesVote = node.superblock().hasNotedVote();
+        if (node.syncAgent().hasWork() && beginsSyncs(syncSlot, savesVote ? SUPERBLOCK_SYNCS : 1)) {
+            return;
+        }
+        begunSyncs.remove(syncSlot);
         if (node.syncAgent().doWork() > 0) {
             wake(world.time.nanoTime());
         }
@@ -447,18 +493,45 @@ public final class SimMember {
         }
     }
 
+    /** Makes a thread wait before a step, so that its result is neither durable nor visible until the time is over. */
+    private boolean beginsSyncs(int slot, int count) {
+        if (begunSyncs.getOrDefault(slot, 0) >= count) {
+            return false;
+        }
+        begunSyncs.put(slot, count);
+        block(slot, world.environment.syncsNs(this, count, random));
+        return isSyncing(slot);
+    }
+
+    private void stepSpaceAgent() {
+        if (!isUp() || isLate(spaceSlot, Calls.CHECKPOINTS)) {
+            return;
+        }
+        if (node.superblock().hasNotes()) {
+            if (beginsSyncs(spaceSlot, SUPERBLOCK_SYNCS)) {
+                return;
+            }
+            chargedSyncs += SUPERBLOCK_SYNCS;
+        }
+        begunSyncs.remove(spaceSlot);
+        afterBackgroundStep(spaceSlot, node.spaceAgent().doWork());
+    }
+
     private void stepCheckpointAgent() {
         if (!isUp() || isLate(checkpointSlot, Calls.CHECKPOINTS)) {
             return;
         }
-        int work = node.spaceAgent().doWork() + node.checkpointAgent().doWork();
+        afterBackgroundStep(checkpointSlot, node.checkpointAgent().doWork());
+    }
+
+    private void afterBackgroundStep(int slot, int work) {
+        block(slot, blockedNs());
         long nowNs = world.time.nanoTime();
         if (work > 0) {
             wake(nowNs);
         }
         world.scheduler.sooner(
-                checkpointSlot,
-                nowNs + (work > 0 ? ClusterOptions.around(random, world.options.fsyncNs) : PAGES_PERIOD_NS));
+                slot, nowNs + (work > 0 ? ClusterOptions.around(random, world.options.fsyncNs) : PAGES_PERIOD_NS));
     }
 
     /** The agent runs late, so that reads, views and checkpoints meet values that are not in the file yet. */
@@ -474,6 +547,7 @@ public final class SimMember {
         if (node.writerAgent().doWork() > 0) {
             wakeWriterAgent();
         }
+        block(writerSlot, blockedNs());
         world.scheduler.sooner(writerSlot, world.time.nanoTime() + WRITER_PERIOD_NS);
     }
 
@@ -544,6 +618,7 @@ public final class SimMember {
         world.scheduler.set(syncSlot, Scheduler.NEVER);
         world.scheduler.set(checkpointSlot, Scheduler.NEVER);
         world.scheduler.set(writerSlot, Scheduler.NEVER);
+        world.scheduler.set(spaceSlot, Scheduler.NEVER);
         for (ConnectedClient client : new ArrayList<>(connectedClients)) {
             client.lose();
         }
