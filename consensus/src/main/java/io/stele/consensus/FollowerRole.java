@@ -143,8 +143,16 @@ final class FollowerRole {
                 .log(raft.syncTicks() + 1, raft.diskTicks() + 1)
                 .round(message.round())
                 .commit(log.committed())
-                .hint(raft.electionPriority() == ElectionPriority.INELIGIBLE ? Message.INELIGIBLE : 0)
+                .hint(successorHint())
                 .flag(raft.electionPriority() != ElectionPriority.NORMAL || raft.hasVoteFloor());
+    }
+
+    private long successorHint() {
+        if (raft.electionPriority() == ElectionPriority.INELIGIBLE) {
+            return Message.INELIGIBLE;
+        }
+        int priority = config.leaderPriority();
+        return priority == RaftConfig.LEADER_PRIORITY_DEFAULT ? 0 : Message.PRIORITY_BASE + priority;
     }
 
     /** The log was replaced by a snapshot. Its entries are committed, so they match every leader's log. */

@@ -216,6 +216,8 @@ final class LeaderRole {
             if (member.roundTrip().onReply(message.round(), raft.ticks())) {
                 pace.onRoundTrip();
             }
+            member.leaderPriority(
+                    message.hint() == 0 ? RaftConfig.LEADER_PRIORITY_DEFAULT : message.hint() - Message.PRIORITY_BASE);
             onEligibility(member, message.hint() != Message.INELIGIBLE);
             confirmReads();
         }
@@ -277,24 +279,31 @@ final class LeaderRole {
         Progress best = null;
         for (int i = 0; i < progress.count(); i++) {
             Progress member = progress.at(i);
-            boolean isEligible = member.isIncomingVoter()
-                    && member.isEligible()
-                    && member.memberId() != config.memberId()
-                    && member.silentTicks() <= config.electionTicks()
-                    && isReachable.test(member.memberId());
-            if (isEligible && (best == null || isBetterSuccessor(member, best))) {
+            if (maySucceed(member)
+                    && isReachable.test(member.memberId())
+                    && (best == null || isBetterSuccessor(member, best))) {
                 best = member;
             }
         }
         return best == null ? 0 : best.memberId();
     }
 
+    boolean maySucceed(Progress member) {
+        return member.isIncomingVoter()
+                && member.isEligible()
+                && member.memberId() != config.memberId()
+                && member.silentTicks() <= config.electionTicks();
+    }
+
     private boolean isBetterSuccessor(Progress member, Progress other) {
         if (isKeepingUp(member) != isKeepingUp(other)) {
             return isKeepingUp(member);
         }
-        return member.hasNormalPriority() != other.hasNormalPriority()
-                ? member.hasNormalPriority()
+        if (member.hasNormalPriority() != other.hasNormalPriority()) {
+            return member.hasNormalPriority();
+        }
+        return member.leaderPriority() != other.leaderPriority()
+                ? member.leaderPriority() > other.leaderPriority()
                 : member.match() > other.match();
     }
 

@@ -10,7 +10,7 @@ public interface Leadership extends RaftStatus {
     /**
      * The voter to transfer leadership to; 0 if this member does not lead, or no other reachable voter has replied
      * within an election timeout and would campaign. One that keeps up with the log is preferred, then one of normal
-     * election priority, then the longest log.
+     * election priority, then the highest leader priority, then the longest log.
      */
     long successor(LongPredicate isReachable);
 
@@ -22,6 +22,9 @@ public interface Leadership extends RaftStatus {
 
     /** Sets what an fsync takes here, and the longest of a write's waits for the disk. Followers tell their leader. */
     void diskDelay(long syncTicks, long diskTicks);
+
+    /** The leader priority of a peer that could be the {@link #successor} now; otherwise negative. */
+    long leaderPriority(long peerId);
 
     /** Becomes a follower without a leadership transfer. */
     void stepDown();

@@ -26,7 +26,8 @@ import org.agrona.DirectBuffer;
  * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link ElectionPriority#LOW}.
  *
  * <p>Hint 1 in a HEARTBEAT_REPLY says that the member would not campaign, see {@link ElectionPriority#INELIGIBLE}.
- * Releases before 0.4.0 neither send nor read it.
+ * Releases before 0.4.0 neither send nor read it. A higher hint is 2 plus a leader priority that is not the default,
+ * which releases up to 0.5.0 ignore.
  *
  * <p>The hint of a HEARTBEAT is the round trip to its receiver, in ticks. The two times in a HEARTBEAT_REPLY are those
  * of {@link Leadership#diskDelay}, plus 1. Releases up to 0.5.0 send 0 in all three, and do not read them.
@@ -45,6 +46,9 @@ public final class Message {
 
     /** The hint of a HEARTBEAT_REPLY from a member that would not campaign. */
     static final long INELIGIBLE = 1;
+
+    /** The hint of a HEARTBEAT_REPLY from any other member is its leader priority plus this, or 0. */
+    static final long PRIORITY_BASE = 2;
 
     static final long NEEDS_SNAPSHOT = 1;
     static final long LOG_SHORTENED = 2;

@@ -443,6 +443,12 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
+    public long leaderPriority(long peerId) {
+        Progress member = isLeader() ? leader.progress().get(peerId) : null;
+        return member != null && leader.maySucceed(member) ? member.leaderPriority() : -1;
+    }
+
+    @Override
     public long writeTicksUnder(long peerId) {
         Progress member = isLeader() ? leader.progress().get(peerId) : null;
         return member == null ? Long.MAX_VALUE : leader.pace().writeTicksUnder(member);

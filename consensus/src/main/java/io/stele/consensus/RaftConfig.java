@@ -7,7 +7,10 @@ package io.stele.consensus;
  * attempt IDs; a repeated ID would let a late reply confirm the wrong read.
  */
 public final class RaftConfig {
+    public static final int LEADER_PRIORITY_DEFAULT = 1;
+
     private long memberId;
+    private int leaderPriority = LEADER_PRIORITY_DEFAULT;
     private long seed;
     private int electionTicks = 10;
     private int heartbeatTicks = 1;
@@ -26,6 +29,12 @@ public final class RaftConfig {
 
     public RaftConfig memberId(long id) {
         memberId = id;
+        return this;
+    }
+
+    /** Among equally healthy members, a leader chooses the one of the highest priority as its successor. */
+    public RaftConfig leaderPriority(int value) {
+        leaderPriority = value;
         return this;
     }
 
@@ -120,6 +129,10 @@ public final class RaftConfig {
         return memberId;
     }
 
+    public int leaderPriority() {
+        return leaderPriority;
+    }
+
     public long seed() {
         return seed;
     }
@@ -183,6 +196,7 @@ public final class RaftConfig {
     /** Throws on the first value that cannot work. */
     public RaftConfig validate() {
         check(memberId != 0, "memberId must not be 0");
+        check(leaderPriority >= 0, "leaderPriority must not be negative");
         check(electionTicks > 1 && electionTicks <= Limits.ELECTION_TICKS_MAX, "electionTicks is out of range");
         check(heartbeatTicks > 0 && heartbeatTicks < electionTicks, "heartbeatTicks must be below electionTicks");
         check(entryBytesMax > 0 && entryBytesMax <= Limits.ENTRY_BYTES_MAX, "entryBytesMax is out of range");

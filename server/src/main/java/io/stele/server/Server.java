@@ -10,6 +10,7 @@ import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.config.ConfigException;
+import io.stele.server.config.LaunchSettings;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
@@ -126,7 +127,12 @@ public final class Server implements AutoCloseable {
      * still be closed when this returns: call {@link #awaitWarmUp} on the same thread.
      */
     public static Server launch(ServerConfig config, FailStop failStop, long warmUpTimeoutNs) {
-        return new Launch(config, failStop, warmUpTimeoutNs, false).run();
+        return launch(config, failStop, new LaunchSettings().warmUpTimeoutNs(warmUpTimeoutNs));
+    }
+
+    /** Likewise, with further settings. */
+    public static Server launch(ServerConfig config, FailStop failStop, LaunchSettings settings) {
+        return new Launch(config, failStop, settings, false).run();
     }
 
     /** Starts the members of a scratch cluster. Not for applications. */
@@ -135,7 +141,7 @@ public final class Server implements AutoCloseable {
     }
 
     private static ScratchMember launchScratch(ServerConfig config, FailStop failStop) {
-        Server server = new Launch(config, failStop, 0, true).open();
+        Server server = new Launch(config, failStop, new LaunchSettings(), true).open();
         return new ScratchMember(
                 server.node, server.link, server.clientUrls().get(0).port(), server::abandon);
     }
@@ -236,6 +242,7 @@ public final class Server implements AutoCloseable {
         private final ServerConfig config;
         private final FailStop failStop;
         private final long warmUpTimeoutNs;
+        private final int leaderPriority;
         private final boolean isScratch;
         private WarmUp warmUp;
         private ServerTls tls;
@@ -246,10 +253,11 @@ public final class Server implements AutoCloseable {
         private ParkingIdleStrategy idle;
         private volatile boolean failed;
 
-        Launch(ServerConfig config, FailStop failStop, long warmUpTimeoutNs, boolean isScratch) {
+        Launch(ServerConfig config, FailStop failStop, LaunchSettings settings, boolean isScratch) {
+            leaderPriority = settings.leaderPriority();
             this.config = config;
             this.failStop = failStop;
-            this.warmUpTimeoutNs = config.cluster().isListening() ? warmUpTimeoutNs : 0;
+            this.warmUpTimeoutNs = config.cluster().isListening() ? settings.warmUpTimeoutNs() : 0;
             this.isScratch = isScratch;
         }
 
@@ -285,6 +293,7 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
+                    .leaderPriority(leaderPriority)
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
                             .restNs(WATCH_REST_NS, WATCH_REST_NS_MAX)

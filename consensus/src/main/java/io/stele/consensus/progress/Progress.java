@@ -48,6 +48,7 @@ public final class Progress {
     private int silentTicks;
     private boolean hasNormalPriority = true;
     private boolean isEligible = true;
+    private long leaderPriority = -1;
     private long token;
     private boolean incomingVoter;
     private boolean outgoingVoter;
@@ -138,6 +139,15 @@ public final class Progress {
 
     public void eligible(boolean value) {
         isEligible = value;
+    }
+
+    /** Negative until the member has reported it, and while it would not campaign. */
+    public long leaderPriority() {
+        return leaderPriority;
+    }
+
+    public void leaderPriority(long value) {
+        leaderPriority = value;
     }
 
     public boolean isIncomingVoter() {

@@ -21,7 +21,9 @@ final class GroupedHelp {
                     "listen-client-.*|advertise-client-urls|cors|host-whitelist|enable-(v2|grpc.*)|grpc-snap.*"),
             new Topic("Cluster", "listen-peer-urls|initial-.*|max-learners|strict-reconfig-check"),
             new Topic("Discovery", "discovery-.*"),
-            new Topic("Elections and peer network", "heartbeat-interval|election-timeout|peer-(mtu|congestion.*)"),
+            new Topic(
+                    "Elections and peer network",
+                    "heartbeat-interval|election-timeout|leader-priority|peer-(mtu|congestion.*)"),
             new Topic("Client TLS", "cert-file|key-file|trusted-ca-file|auto-tls|client-.*"),
             new Topic("Peer TLS", "peer-.*"),
             new Topic("TLS for clients and peers", "tls-.*|cipher-suites|self-signed-.*"),

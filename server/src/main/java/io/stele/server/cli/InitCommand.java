@@ -1,6 +1,7 @@
 package io.stele.server.cli;
 
 import io.stele.server.Server;
+import io.stele.server.config.LaunchSettings;
 import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.host.ClusterCa;
@@ -108,7 +109,7 @@ final class InitCommand implements Callable<Integer> {
         }
         LogSetup.level("error");
         NativeLibraries.chooseDirectory(staging);
-        Server server = Main.launch(HostFile.hostOf(HostFile.parse(flags)).config(), 0);
+        Server server = Main.launch(HostFile.hostOf(HostFile.parse(flags)).config(), new LaunchSettings());
         try (server) {
             new LocalAdmin(host).enableAuthentication();
             return staging;

@@ -8,6 +8,7 @@ import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.GoBoolean;
 import io.stele.server.config.GoInteger;
+import io.stele.server.config.LaunchSettings;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.config.Version;
@@ -271,13 +272,11 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        long warmUpTimeoutNs = options.warmUpTimeoutNs();
+        LaunchSettings settings = options.launchSettings();
         ServerConfig config = configure();
         CountDownLatch ended = new CountDownLatch(1);
         try {
-            return options.host().directory() == null
-                    ? serve(config, warmUpTimeoutNs, ended)
-                    : serveHost(warmUpTimeoutNs, ended);
+            return options.host().directory() == null ? serve(config, settings, ended) : serveHost(settings, ended);
         } finally {
             LogSetup.close();
             ended.countDown();
@@ -342,7 +341,7 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Whatever its flags say, such a member never bootstraps. */
-    private int serveHost(long warmUpTimeoutNs, CountDownLatch ended) throws IOException, InterruptedException {
+    private int serveHost(LaunchSettings settings, CountDownLatch ended) throws IOException, InterruptedException {
         Host host = HostFile.hostOf(command.commandLine());
         try (RunningHost running = new RunningHost(host)) {
             HostLifecycle.Start start = new HostLifecycle(host).awaitStart();
@@ -352,18 +351,18 @@ public final class Main implements Callable<Integer> {
                 command.findOption("--force-new-cluster").setValue(true);
             }
             onLaunched = onLaunched.andThen(server -> running.onLaunched(server.node()));
-            return serve(options.fromFlags(), warmUpTimeoutNs, ended);
+            return serve(options.fromFlags(), settings, ended);
         }
     }
 
-    private int serve(ServerConfig config, long warmUpTimeoutNs, CountDownLatch ended) throws InterruptedException {
+    private int serve(ServerConfig config, LaunchSettings settings, CountDownLatch ended) throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
         String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
         boolean hasPeers = config.cluster().isListening();
         if (hasPeers) {
             ThreadScheduling.deferStartUpAndCompilers(); // other members may be serving clients on the same CPUs
         }
-        Server server = launch(config, warmUpTimeoutNs);
+        Server server = launch(config, settings);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
             onLaunched.accept(server);
@@ -408,12 +407,12 @@ public final class Main implements Callable<Integer> {
     }
 
     /** An error would leave the threads that did start running, and so the process alive without serving. */
-    static Server launch(ServerConfig config, long warmUpTimeoutNs) {
+    static Server launch(ServerConfig config, LaunchSettings settings) {
         if (config.clientTls().hasCertificate() || config.peerTls().hasCertificate()) {
             NamelessCertificates.install(); // it loads every security provider
         }
         try {
-            return Server.launch(config, Main::halt, warmUpTimeoutNs);
+            return Server.launch(config, Main::halt, settings);
         } catch (Error e) {
             halt("start-up", e);
             throw e;

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.consensus.RaftConfig;
 import io.stele.machine.RequestLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,14 @@ public final class ServerOptions {
                     + " heartbeat. At least 5 heartbeats (default: 250, or 10 heartbeats if --heartbeat-interval"
                     + " is over 50; at least 1000 if --max-request-bytes is over 8 MiB).")
     private Integer electionTimeoutMs;
+
+    @Option(
+            names = "--leader-priority",
+            paramLabel = "NUMBER",
+            defaultValue = "" + RaftConfig.LEADER_PRIORITY_DEFAULT,
+            description = "Leadership moves to the healthy voter with the highest priority. A member with 0 leads only"
+                    + " until another can take over (default: ${DEFAULT-VALUE}).")
+    private int leaderPriority;
 
     @Mixin
     private final FrontEndOptions faces = new FrontEndOptions();
@@ -345,6 +354,10 @@ public final class ServerOptions {
     /** Not part of {@link #toConfig}: only the {@code stele} command warms up, embedded servers do not. */
     public long warmUpTimeoutNs() {
         return durationNs("--warm-up-timeout", warmUpTimeout, 0);
+    }
+
+    public LaunchSettings launchSettings() {
+        return new LaunchSettings().warmUpTimeoutNs(warmUpTimeoutNs()).leaderPriority(leaderPriority);
     }
 
     /** As in etcd, 0 or less selects the default. */

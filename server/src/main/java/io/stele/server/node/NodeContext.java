@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
 import io.stele.index.KeyIndex;
 import io.stele.machine.FeatureLevel;
@@ -47,6 +48,7 @@ public final class NodeContext {
     long checkpointBytes;
     long walRetainedBytes;
     long leaseCheckpointMs = TimeUnit.MINUTES.toMillis(5);
+    int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
     long growthWindowNs = TimeUnit.SECONDS.toNanos(5);
 
     RaftTrace trace = RaftTrace.NONE;
@@ -166,6 +168,11 @@ public final class NodeContext {
         return this;
     }
 
+    public NodeContext leaderPriority(int value) {
+        leaderPriority = value;
+        return this;
+    }
+
     /** The time over which the write rate is measured, which decides whether the page file may shrink. */
     public NodeContext growthWindowNs(long value) {
         growthWindowNs = value;
@@ -222,6 +229,7 @@ public final class NodeContext {
                 checkpointBytes == 0 ? config.checkpointBytes() : checkpointBytes,
                 walRetainedBytes,
                 leaseCheckpointMs,
+                leaderPriority,
                 watchLimits);
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
 import io.stele.index.HeapKeyIndex;
@@ -71,6 +72,9 @@ public final class SimCluster implements AutoCloseable {
         /** Its --feature-level-max, from its next start. */
         public int featureLevelMax = FeatureLevel.CURRENT;
 
+        /** Its --leader-priority, from its next start. */
+        public int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
+
         private long nextFsyncNs;
 
         /** Simulated time per key removal, during which the other members keep running. */
@@ -115,6 +119,7 @@ public final class SimCluster implements AutoCloseable {
                     .config(config(name, peerHost, joining != null)
                             .with(builder -> builder.featureLevelMax(featureLevelMax)))
                     .featureLevel(featureLevel)
+                    .leaderPriority(leaderPriority)
                     .trace(trace)
                     .requestTraces(traces)
                     .backup(backups.apply(name))

@@ -46,6 +46,7 @@ public final class LeaderHealth {
     private final PauseDetector pauses;
     private final long leaderlessMaxNs;
     private final long tickNs;
+    private final boolean isTieBreaker;
     private final long[] stalls = new long[STALLS_MAX];
     private long stallsCountFromNs;
     private int stallCount;
@@ -64,6 +65,7 @@ public final class LeaderHealth {
             long nowNs) {
         long electionTimeoutNs = config.electionTimeoutNs();
         tickNs = config.tickNs();
+        isTieBreaker = config.isTieBreaker();
         this.disk = disk;
         this.state = state;
         this.raft = raft;
@@ -117,7 +119,7 @@ public final class LeaderHealth {
             boolean hearsLeader = raft.leaderId() != 0 && raft.leaderSilentTicks() < 2 * NodeConfig.TICKS_PER_HEARTBEAT;
             return hearsLeader ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
         }
-        return reason() == null && !isWarmingUp ? ElectionPriority.NORMAL : ElectionPriority.LOW;
+        return reason() == null && !isWarmingUp && !isTieBreaker ? ElectionPriority.NORMAL : ElectionPriority.LOW;
     }
 
     private void onCycle(long nowNs, long gapNs) {
@@ -136,6 +138,14 @@ public final class LeaderHealth {
         long ownTicks = Math.max(disk.delayNs(), DiskWait.ROUND_SLOW_NS) / tickNs;
         return raft.writeTicksUnder(peerId) <= ownTicks / SPEED_UP_MIN
                 && (isOverdue() || raft.hasNormalPriority(peerId));
+    }
+
+    /** Whether writes would wait about as long under this peer, so that it has no reason to hand leadership back. */
+    boolean isNoWorse(long peerId) {
+        long ownTicks = Math.max(disk.delayNs() / tickNs, raft.writeTicksUnder(raft.memberId()));
+        long peerTicks = raft.writeTicksUnder(peerId);
+        return peerTicks != Long.MAX_VALUE
+                && peerTicks / 2 <= Math.max(ownTicks, DiskWait.ROUND_SLOW_NS / SPEED_UP_MIN / tickNs);
     }
 
     /** Why this member should not lead; null if it is healthy. */

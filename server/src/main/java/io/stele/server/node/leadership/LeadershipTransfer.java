@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership when the leader is about to stop, is too slow, or is fenced, so that clients wait neither for an
- * election nor for a slow leader.
+ * election nor for a slow leader. It also follows the {@link LeaderPlacement}.
  *
  * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members. A
  * leader whose disk holds a write up for 2 s skips that backoff: members in the same state are not better.
@@ -45,6 +45,7 @@ public final class LeadershipTransfer {
     private final LongPredicate isConnected;
     private final LongPredicate isBetter;
     private final LeaderHealth health;
+    private final LeaderPlacement placement;
     private final LeadershipLog changes;
     private final long timeoutNs;
     private final long lingerNs;
@@ -73,6 +74,7 @@ public final class LeadershipTransfer {
         isConnected = peers::isConnected;
         isBetter = peerId -> peers.isConnected(peerId) && health.isBetter(peerId);
         this.health = health;
+        placement = new LeaderPlacement(raft, peers, health, config, nowNs);
         this.changes = changes;
         timeoutNs = config.electionTimeoutNs();
         lingerNs = config.heartbeatNs();
@@ -113,6 +115,7 @@ public final class LeadershipTransfer {
     }
 
     public int doWork(long nowNs) {
+        placement.observeLeader(nowNs);
         if (!raft.isLeader()) {
             lostSinceNs = 0;
             return 0;
@@ -132,7 +135,18 @@ public final class LeadershipTransfer {
             changes.onTransfer("the leader is shutting down", nowNs);
             return transferTo(successor());
         }
-        return transferIfUnhealthy(nowNs);
+        return transferIfUnhealthy(nowNs) > 0 ? 1 : transferByPriority(nowNs);
+    }
+
+    private int transferByPriority(long nowNs) {
+        long successor = placement.takeSuccessor(nowNs);
+        if (successor != 0) {
+            LOG.info(
+                    "transferring leadership to member {}, which has a higher --leader-priority",
+                    peers.describe(successor));
+            changes.onTransfer("another member has a higher leader priority", nowNs);
+        }
+        return transferTo(successor);
     }
 
     private int transferTo(long successor) {

@@ -44,6 +44,7 @@ public final class RaftSetup {
         RaftConfig raftConfig = new RaftConfig()
                 .memberId(config.memberId())
                 .seed(config.bootId())
+                .leaderPriority(config.leaderPriority())
                 .electionTicks(
                         NodeConfig.TICKS_PER_HEARTBEAT * server.electionTimeoutMs() / server.heartbeatIntervalMs())
                 .heartbeatTicks(NodeConfig.TICKS_PER_HEARTBEAT)

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
  * @param checkpointBytes WAL bytes between two checkpoints
  * @param walRetainedBytes checkpointed WAL bytes kept for lagging followers
  * @param leaseCheckpointMs interval at which the remaining TTL of long leases is replicated
+ * @param leaderPriority {@code --leader-priority}
  */
 public record NodeConfig(
         ServerConfig server,
@@ -26,6 +27,7 @@ public record NodeConfig(
         long checkpointBytes,
         long walRetainedBytes,
         long leaseCheckpointMs,
+        int leaderPriority,
 
         WatchLimits watchLimits) {
     /** More than one, so that the members' election timeouts can differ by less than a heartbeat. */
@@ -42,6 +44,11 @@ public record NodeConfig(
 
     public long memberId() {
         return identity.memberId();
+    }
+
+    /** Whether this member should lead only until another can. */
+    public boolean isTieBreaker() {
+        return leaderPriority == 0;
     }
 
     public String name() {

@@ -1,0 +1,32 @@
+package io.stele.server.config;
+
+import io.stele.consensus.RaftConfig;
+
+/** Settings beside {@link ServerConfig}, whose records cannot gain components without gaining constructors. */
+public final class LaunchSettings {
+    private long warmUpTimeoutNs;
+    private int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
+
+    /** How long a member with peers may warm up; by default not at all. */
+    public LaunchSettings warmUpTimeoutNs(long value) {
+        warmUpTimeoutNs = value;
+        return this;
+    }
+
+    public long warmUpTimeoutNs() {
+        return warmUpTimeoutNs;
+    }
+
+    /** {@code --leader-priority}. */
+    public LaunchSettings leaderPriority(int value) {
+        if (value < 0) {
+            throw new ConfigException("--leader-priority must not be negative, got " + value);
+        }
+        leaderPriority = value;
+        return this;
+    }
+
+    public int leaderPriority() {
+        return leaderPriority;
+    }
+}
