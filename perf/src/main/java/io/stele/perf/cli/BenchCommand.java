@@ -10,6 +10,7 @@ import io.stele.perf.versus.EverydaySuite;
 import io.stele.perf.versus.LargeSuite;
 import io.stele.perf.versus.LatencySuite;
 import io.stele.perf.versus.OperationsSuite;
+import io.stele.perf.versus.ProductionSuite;
 import io.stele.server.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +73,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
         CommandLine versus = new CommandLine(new VersusCommand());
         root.addSubcommand(versus);
+        versus.addSubcommand(new ProductionSuite());
         for (Class<?> suite : List.of(EverydaySuite.class, LatencySuite.class, LargeSuite.class, ChurnSuite.class)) {
             versus.addSubcommand(new CommandLine(suite));
             CommandLine alias = new CommandLine(suite); // its name in release 0.3.0

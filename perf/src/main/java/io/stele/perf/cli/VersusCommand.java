@@ -7,6 +7,7 @@ import io.stele.perf.report.Summary;
 import io.stele.perf.report.TextTable;
 import io.stele.perf.versus.BenchCluster;
 import io.stele.perf.versus.ComparisonRunner;
+import io.stele.perf.versus.ProductionSuite;
 import io.stele.perf.versus.Side;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Parameters;
         name = "versus",
         aliases = "suite",
         description = {
-            "Compares servers in alternating rounds: those at --endpoints, or one of these sets, which it starts.",
+            "Compares servers in alternating rounds. Without arguments, runs the command production.",
+            "Otherwise it measures the servers at --endpoints, or starts one of these sets:",
             "  protocols   one node each: Stele's native protocol, Stele over gRPC, and etcd",
             "  cluster     three members each of Stele and etcd",
             "  security    three members each: Stele in plaintext, and both with mutual TLS and a password user",
@@ -118,6 +120,12 @@ final class VersusCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (spec.commandLine().getParseResult().matchedArgs().isEmpty()) {
+            return spec.subcommands()
+                    .get(ProductionSuite.NAME)
+                    .<ProductionSuite>getCommand()
+                    .call();
+        }
         require(set != null || !endpoints.isEmpty(), "Missing required option: '--endpoints', or one of " + SETS);
         require(set == null || SETS.contains(set), "expected one of " + SETS + " or a command, not '" + set + "'");
         require(set == null || endpoints.isEmpty(), "--endpoints cannot be combined with " + set);

@@ -59,15 +59,16 @@ public final class BenchCluster implements AutoCloseable {
         endpoints = processes.endpoints();
     }
 
-    /** Starts the members and returns when they have a leader. */
-    void start() throws IOException, InterruptedException {
-        launch();
+    /** Starts the members and waits for a leader. Returns how long the slowest took to be ready. */
+    long start() throws IOException, InterruptedException {
+        long readyNs = launch();
         awaitLeader();
         if (isSecure) {
             String password = UUID.randomUUID().toString();
             ClusterAdmin.enableAuth(endpoints.get(0), access, password);
             access = access.as(ClusterAdmin.USER, password);
         }
+        return readyNs;
     }
 
     /** Where to send the load so that it reaches the leader directly. */

@@ -1,6 +1,5 @@
 package io.stele.perf.versus;
 
-import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
@@ -31,6 +30,7 @@ final class ClusterLoad implements AutoCloseable {
 
     private final BenchCluster cluster;
     private final Scoreboard board;
+    private final boolean isNative;
     private final Target target;
     private final LoadRunner runner;
 
@@ -43,8 +43,9 @@ final class ClusterLoad implements AutoCloseable {
     ClusterLoad(BenchCluster cluster, List<String> endpoints, boolean isNative, Scoreboard board) {
         this.cluster = cluster;
         this.board = board;
+        this.isNative = isNative;
         String protocol = isNative ? cluster.side().name() : "etcd";
-        target = Targets.open(protocol, endpoints, Access.PLAINTEXT, CONNECTIONS, 1);
+        target = Targets.open(protocol, endpoints, cluster.access(), CONNECTIONS, 1);
         try {
             runner = new LoadRunner(target, CONNECTIONS);
         } catch (RuntimeException e) {
@@ -61,6 +62,10 @@ final class ClusterLoad implements AutoCloseable {
     /** A closed loop over random keys that ends after so long. */
     static Phase timed(Scenario scenario, KeySpace keys, int clients, Duration duration, long seed) {
         return new Phase(scenario, keys, clients, 0, duration.toNanos(), 0, false, false, 0, 0, seed);
+    }
+
+    boolean isNative() {
+        return isNative;
     }
 
     Side side() {
