@@ -11,6 +11,9 @@ import io.stele.server.platform.PeerBuffers;
 import io.stele.server.platform.ThreadScheduling;
 import io.stele.server.warmup.SampleLoad;
 import io.stele.server.warmup.ScratchCluster;
+import io.stele.transport.platform.FreePorts;
+import io.stele.transport.tls.CertificateAuthority;
+import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -18,6 +21,7 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -31,8 +35,8 @@ import picocli.CommandLine.Command;
 
 /**
  * The CDS training run, which {@code bin/stele} starts once after each build. In a temporary directory and on the
- * loopback interface, it starts a member from flags, and sends the sample load to a scratch cluster. The JVM then
- * archives the classes of all that. Flags in the environment have no effect on it.
+ * loopback interface, it starts a member with mutual TLS from flags, and sends the sample load to a scratch
+ * cluster with TLS. The JVM then archives the classes of all that. Flags in the environment have no effect on it.
  */
 @Command(name = "rehearse", hidden = true, description = "Runs the sample load once; for preparing fast starts.")
 final class CdsTrainingCommand implements Callable<Integer> {
@@ -56,10 +60,7 @@ final class CdsTrainingCommand implements Callable<Integer> {
     }
 
     private static int train(Path directory) throws IOException {
-        ServerConfig config = configure(
-                "--data-dir=" + directory.resolve("member"),
-                "--listen-client-urls=http://127.0.0.1:0",
-                "--wal-segment-bytes=4194304");
+        ServerConfig config = configure(flags(directory));
         try (Server server = Server.launch(config, FAIL)) {
             ThreadScheduling.deferStartUpAndCompilers();
             new MemoryReturn(System.nanoTime()).poll(System.nanoTime());
@@ -75,6 +76,26 @@ final class CdsTrainingCommand implements Callable<Integer> {
                     .info("{} of {} sample requests succeeded", load.succeededCount(), load.sentCount());
         }
         return 0;
+    }
+
+    /** The first client URL has no TLS. */
+    private static String[] flags(Path directory) {
+        CertificateAuthority authority = CertificateAuthority.create(directory, "ca");
+        CertificateFiles member = authority.issue("member", "127.0.0.1");
+        int[] ports = FreePorts.find(2);
+        List<String> flags = new ArrayList<>(List.of(
+                "--data-dir=" + directory.resolve("member"),
+                "--listen-client-urls=http://127.0.0.1:0,https://127.0.0.1:" + ports[0],
+                "--listen-peer-urls=https://127.0.0.1:" + ports[1],
+                "--initial-advertise-peer-urls=https://127.0.0.1:" + ports[1],
+                "--wal-segment-bytes=4194304"));
+        for (String prefix : List.of("--", "--peer-")) {
+            flags.add(prefix + "cert-file=" + member.certFile());
+            flags.add(prefix + "key-file=" + member.keyFile());
+            flags.add(prefix + "trusted-ca-file=" + authority.certFile());
+            flags.add(prefix + "client-cert-auth");
+        }
+        return flags.toArray(String[]::new);
     }
 
     private static ServerConfig configure(String... flags) {

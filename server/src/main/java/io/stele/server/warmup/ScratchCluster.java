@@ -27,7 +27,7 @@ import org.agrona.CloseHelper;
 
 /**
  * Members inside this process, on the loopback interface, with data that is thrown away. They run the same code as the
- * real member, with TLS where it has TLS, and share no data, metrics or log with it. Authentication is not exercised.
+ * real member, and share no data, metrics or log with it. Authentication is not exercised.
  */
 public final class ScratchCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
@@ -52,8 +52,12 @@ public final class ScratchCluster implements AutoCloseable {
         memberCount = hasFollower ? 2 : 1;
         this.real = real;
         this.directory = directory;
-        hasClientTls = real.listenClientUrls().stream().anyMatch(ListenUrl::isTls);
-        hasPeerTls = hasFollower && real.cluster().listenPeerUrls().stream().anyMatch(ListenUrl::isTls);
+        boolean arePeersSecure = real.cluster().listenPeerUrls().stream().anyMatch(ListenUrl::isTls);
+        hasPeerTls = hasFollower && arePeersSecure;
+        // One member only loads classes. The real member's handshakes with its peers load those of TLS, and signing a
+        // certificate would load hundreds more from Bouncy Castle, whose signed jars cannot be archived.
+        boolean isTlsLoaded = !hasFollower && arePeersSecure;
+        hasClientTls = !isTlsLoaded && real.listenClientUrls().stream().anyMatch(ListenUrl::isTls);
     }
 
     /** Starts the members and connects the load, which runs each request path once; false if it was stopped first. */
