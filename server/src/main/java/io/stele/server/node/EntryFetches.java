@@ -33,7 +33,8 @@ final class EntryFetches {
 
     /** Probes the entries that are new or whose reads have ended; returns how many. */
     int doWork() {
-        if (!state.machine().isCold()) {
+        if (log.appendedIndex() <= state.machine().appliedIndex()
+                || !state.machine().isCold()) {
             return 0;
         }
         forgetReplacedEntries();

@@ -40,7 +40,7 @@ public final class CacheProbe {
 
     /** Whether operations should be probed. While the store is warm they are not, and pay nothing. */
     public boolean isCold() {
-        return cache.isCold();
+        return cache.sampleIfDue();
     }
 
     /** Likewise for a long operation that began warm, and may have waited for the disk since. Costs a system call. */

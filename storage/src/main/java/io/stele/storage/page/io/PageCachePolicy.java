@@ -21,6 +21,9 @@ public final class PageCachePolicy {
     /** A cold store's probes find its misses. */
     private static final long COLD_SAMPLE_INTERVAL_NS = 10_000_000;
 
+    /** A sample is a system call, so one that is due waits for an operation that needs it, but only this long. */
+    private static final long SAMPLE_INTERVAL_NS_MAX = 250_000_000;
+
     private static final long REPORTED_COLD_NS = 1_000_000_000;
     private static final long GENERATION_NS = 50_000_000;
     private static final int CACHED_PAGES_MAX = 1024;
@@ -73,13 +76,21 @@ public final class PageCachePolicy {
             generationNs = nowNs;
             generation++;
         }
-        if (Math.abs(nowNs - sampledNs) >= (isCold() ? COLD_SAMPLE_INTERVAL_NS : SAMPLE_INTERVAL_NS)) {
-            sampledNs = nowNs;
-            sample();
+        if (Math.abs(nowNs - sampledNs) >= SAMPLE_INTERVAL_NS_MAX) {
+            sampleIfDue();
         }
         if (!reads.isEmpty()) {
             reads.collect();
         }
+    }
+
+    /** Like {@link #sample}, but not again within the interval. */
+    public boolean sampleIfDue() {
+        if (Math.abs(cycleNs - sampledNs) >= (isCold() ? COLD_SAMPLE_INTERVAL_NS : SAMPLE_INTERVAL_NS)) {
+            sampledNs = cycleNs;
+            sample();
+        }
+        return isCold();
     }
 
     /** Ends all waits. Must precede closing a store whose waiters live on. */
