@@ -28,6 +28,9 @@ public final class FeatureLevel {
     /** Learners that the leader promotes by itself, and replacing a member in one change. */
     public static final int AUTO_PROMOTION = 3;
 
+    /** Peers with TLS encrypt datagrams instead of frames, and bundle packets. */
+    public static final int ENCRYPTED_DATAGRAMS = 4;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

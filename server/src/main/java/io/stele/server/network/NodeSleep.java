@@ -23,7 +23,7 @@ public final class NodeSleep {
         context.localWakeup(this::wake);
         if (ioThreads == 0) {
             link = new NettyClientLink(context.driven(true));
-            idle = new ParkingIdleStrategy(yieldNs, sleepNsMax, link::await, link::wakeup);
+            idle = new ParkingIdleStrategy(yieldNs, sleepNsMax, timeoutNs -> await(timeoutNs, peers), link::wakeup);
             peers.watchWith((channel, onPacket) -> link.watch(channel, () -> {
                 onPacket.run();
                 idle.endSleep();
@@ -34,6 +34,11 @@ public final class NodeSleep {
             // The callback may run only on the node thread, so just wake that thread, which polls peers every cycle.
             peers.watchWith((channel, onPacket) -> link.watch(channel, idle::endSleep));
         }
+    }
+
+    private void await(long timeoutNs, PeerSockets peers) {
+        link.await(timeoutNs);
+        peers.onWaited();
     }
 
     private void wake() {

@@ -18,6 +18,9 @@ final class PeerSockets implements SocketWatcher {
 
     private SocketWatcher watcher;
 
+    /** Node thread only. */
+    private boolean hasWaited;
+
     @Override
     public synchronized Runnable watch(DatagramChannel channel, Runnable onPacket) {
         if (watcher == null) {
@@ -26,6 +29,17 @@ final class PeerSockets implements SocketWatcher {
             ends.put(channel, watcher.watch(channel, onPacket));
         }
         return () -> end(channel);
+    }
+
+    void onWaited() {
+        hasWaited = true;
+    }
+
+    @Override
+    public boolean takeHasWaited() {
+        boolean result = hasWaited;
+        hasWaited = false;
+        return result;
     }
 
     private synchronized void end(DatagramChannel channel) {

@@ -7,14 +7,17 @@ import static io.aeron.protocol.DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET;
 import static io.aeron.protocol.DataHeaderFlyweight.TERM_ID_FIELD_OFFSET;
 import static io.aeron.protocol.DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET;
 import static io.aeron.protocol.HeaderFlyweight.CURRENT_VERSION;
+import static io.aeron.protocol.HeaderFlyweight.FLAGS_FIELD_OFFSET;
 import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_DATA;
 import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_PAD;
 import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_SETUP;
+import static io.aeron.protocol.HeaderFlyweight.HDR_TYPE_SM;
 import static io.aeron.protocol.HeaderFlyweight.TYPE_FIELD_OFFSET;
 import static io.aeron.protocol.HeaderFlyweight.VERSION_FIELD_OFFSET;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
@@ -76,6 +79,19 @@ final class AeronFrames {
                 && sessionId(buffer, next) == sessionId(buffer, at)
                 && field(buffer, next, STREAM_ID_FIELD_OFFSET) == field(buffer, at, STREAM_ID_FIELD_OFFSET)
                 && field(buffer, next, TERM_ID_FIELD_OFFSET) == field(buffer, at, TERM_ID_FIELD_OFFSET);
+    }
+
+    /** Whether the whole buffer is one heartbeat. */
+    static boolean isHeartbeat(DirectBuffer packet) {
+        return packet.capacity() == HEADER_LENGTH && field(packet, 0, 0) == 0;
+    }
+
+    /** Whether a status message without flags or options begins here. */
+    static boolean isPlainStatus(DirectBuffer buffer, int at, int end) {
+        return end - at >= StatusMessageFlyweight.HEADER_LENGTH
+                && type(buffer, at) == HDR_TYPE_SM
+                && field(buffer, at, 0) == StatusMessageFlyweight.HEADER_LENGTH
+                && buffer.getByte(at + FLAGS_FIELD_OFFSET) == 0;
     }
 
     static boolean isSetup(DirectBuffer buffer, int at) {

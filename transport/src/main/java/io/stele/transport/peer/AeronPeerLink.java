@@ -18,6 +18,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongHashSet;
 
 /**
  * The peer link on Aeron UDP.
@@ -26,8 +27,9 @@ import org.agrona.collections.LongArrayList;
  * addresses and the order of joining do not matter. The media driver runs inside {@link #poll} and {@link #flush}, on
  * the polling thread, unless it is configured with its own thread.
  *
- * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. From feature level 3
- * the {@link DatagramLayer} also authenticates each datagram, Aeron's control frames included.
+ * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. The {@link
+ * DatagramLayer} authenticates each datagram, Aeron's control frames included. From feature level 4 it encrypts them
+ * in place of the frames.
  *
  * <p>The driver is launched only when the first peer is added, unless {@link PeerLinkContext#listensAlone} is set.
  */
@@ -83,9 +85,13 @@ public final class AeronPeerLink implements PeerLink {
      */
     private final Map<Destination, Integer> unusedAttempts = new HashMap<>();
 
+    /** Removed peers whose streams took unauthenticated bytes. Those streams may still exist if the peer returns. */
+    private final LongHashSet unauthenticatedPeers = new LongHashSet();
+
     private boolean isOwnUrlSecure;
     private boolean wasLaunched;
     private boolean authenticatesDatagrams;
+    private boolean encryptsDatagrams;
     private boolean hasMoreWork; // the driver was stopped before it was idle
     private boolean hasUnflushed;
     private boolean isClosed;
@@ -97,7 +103,7 @@ public final class AeronPeerLink implements PeerLink {
         gate = new FrameGate(context.identity, context.frameLengthMax, counters, this::onRefused, new GateOutlet());
         sessions = new PeerSessions(context.identity);
         datagrams = new DatagramLayer(context, counters, refusalLog, sessions, this::onSetup);
-        authenticator = new FrameAuthenticator(gate, this::keysOf);
+        authenticator = new FrameAuthenticator(gate, this::keysOf, this::isSpeaking);
         keyExchange = new KeyExchange(context.identity, context.clock, context.dialer::isRevoked);
         backing = new BufferBacking(context);
         listeners = new PeerListeners(context.listen, incoming, backing::add, this::onError);
@@ -125,6 +131,12 @@ public final class AeronPeerLink implements PeerLink {
     public void authenticateDatagrams() {
         authenticatesDatagrams = true;
         inOrder.forEach(peer -> peer.keys.offerDatagramAuthentication());
+    }
+
+    @Override
+    public void encryptDatagrams() {
+        encryptsDatagrams = true;
+        inOrder.forEach(peer -> peer.keys.allowDatagramEncryption());
     }
 
     @Override
@@ -162,6 +174,12 @@ public final class AeronPeerLink implements PeerLink {
         if (authenticatesDatagrams) {
             keys.offerDatagramAuthentication();
         }
+        if (encryptsDatagrams) {
+            keys.allowDatagramEncryption();
+        }
+        if (unauthenticatedPeers.remove(memberId)) {
+            keys.onUnauthenticatedDatagram();
+        }
         PeerStream[] streams = {
             new PeerStream(memberId, StreamKind.URGENT, sealer, encrypter, keys),
             new PeerStream(memberId, StreamKind.BULK, sealer, encrypter, keys)
@@ -187,6 +205,9 @@ public final class AeronPeerLink implements PeerLink {
             inOrder.remove(peer);
             peer.route.close();
             datagrams.removePeer(memberId);
+            if (!peer.keys.acceptsEncryptedDatagrams()) {
+                unauthenticatedPeers.add(memberId);
+            }
             unusedAttempts.keySet().removeIf(destination -> destination.memberId == memberId);
             keyExchange.removePeer(memberId);
             refusalLog.removePeer(memberId);
@@ -241,7 +262,7 @@ public final class AeronPeerLink implements PeerLink {
                         .build();
                 ExclusivePublication publication =
                         driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.streamKind()));
-                stream.open(publication);
+                stream.open(publication, attempt);
                 unusedAttempts.remove(destination);
                 backing.add(publication);
             }
@@ -269,7 +290,7 @@ public final class AeronPeerLink implements PeerLink {
         if (!datagrams.reads().isWatched() || last == StreamKind.URGENT) {
             workCount = drive(SocketReads.Scope.ALL);
         } else if (nowNs - nextReadAllNs >= 0) {
-            workCount = drive(datagrams.reads().takePeriodicScope());
+            workCount = drive(datagrams.reads().takePeriodicScope(context.sockets.takeHasWaited()));
         } else if (hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0) {
             workCount = drive(SocketReads.Scope.NOTIFIED);
         }
@@ -348,6 +369,11 @@ public final class AeronPeerLink implements PeerLink {
         } catch (RuntimeException e) {
             failure = e; // Aeron would log it and continue
         }
+    }
+
+    private boolean isSpeaking(long memberId) {
+        return sessions.isFrom(
+                memberId, PeerDriver.streamKind(speaking.subscription().streamId()), speaking.sessionId());
     }
 
     private void throwFailure() {

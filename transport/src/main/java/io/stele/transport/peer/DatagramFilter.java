@@ -5,8 +5,10 @@ import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import java.net.InetSocketAddress;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -32,6 +34,12 @@ final class DatagramFilter {
     private final UnsafeBuffer packet = new UnsafeBuffer(0, 0);
     private final SetupFlyweight setup = new SetupFlyweight();
     private final Int2ObjectHashMap<DatagramKeys> replyKeys = new Int2ObjectHashMap<>();
+
+    /** The streams whose latest packet was encrypted and no setup, each with the keys of that packet. */
+    private final Int2ObjectHashMap<SessionKeys> established = new Int2ObjectHashMap<>();
+
+    private final ExpandableArrayBuffer plaintext = new ExpandableArrayBuffer();
+    private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private DatagramPeer sender;
     private int datagramCount;
 
@@ -45,6 +53,12 @@ final class DatagramFilter {
         datagramCount = 0;
         int at = 0;
         do {
+            int encryptedLength = EncryptedDatagramDescriptor.payloadLength(buffer, at, length);
+            if (encryptedLength > 0) {
+                onEncrypted(buffer, at, encryptedLength, source, sink);
+                at += encryptedLength + OVERHEAD;
+                continue;
+            }
             int packetLength = AeronFrames.packetLength(buffer, at, length);
             if (packetLength == 0) {
                 layer.refuse(PeerRefusal.MALFORMED_DATAGRAM, source);
@@ -52,8 +66,9 @@ final class DatagramFilter {
             }
             boolean hasTrailer = AuthenticatedDatagramDescriptor.isTrailer(buffer, at + packetLength, length);
             DatagramPeer peer = admit(buffer, at, packetLength, hasTrailer, source);
-            if (peer != null) {
-                deliver(peer, buffer, at, packetLength, source, sink);
+            if (peer != null && deliver(peer, buffer, at, packetLength, source, sink)) {
+                sender = peer;
+                datagramCount += peer.datagramCount(packetLength);
             }
             at += packetLength + (hasTrailer ? OVERHEAD : 0);
         } while (at < length);
@@ -69,6 +84,53 @@ final class DatagramFilter {
         return replyKeys.get(sessionId);
     }
 
+    /** The keys of a stream whose sender encrypts its datagrams and has had a status message; else null. */
+    SessionKeys establishedKeys(int sessionId) {
+        return established.get(sessionId);
+    }
+
+    private void onEncrypted(DirectBuffer buffer, int at, int length, InetSocketAddress source, Sink sink) {
+        plaintext.checkLimit(length + OVERHEAD);
+        for (DatagramPeer peer : layer.peers()) {
+            SessionKeys keys = peer.decrypt(buffer, at, length, plaintext.byteArray());
+            if (keys != null) {
+                sender = peer;
+                datagramCount++;
+                onBundle(keys, length, source, sink);
+                return;
+            }
+        }
+        for (DatagramPeer peer : layer.peers()) { // only its key tells whose it is
+            peer.keys().onRejectedDatagram();
+        }
+        layer.refuse(PeerRefusal.UNAUTHENTIC_DATAGRAM, source);
+    }
+
+    private void onBundle(SessionKeys keys, int end, InetSocketAddress source, Sink sink) {
+        int at = 0;
+        while (at < end) {
+            if (AeronFrames.isPlainStatus(plaintext, at, end)) {
+                status.wrap(plaintext, at, StatusMessageFlyweight.HEADER_LENGTH);
+                layer.onBundledStatus(keys, status);
+                at += StatusMessageFlyweight.HEADER_LENGTH;
+                continue;
+            }
+            int length = AeronFrames.packetLength(plaintext, at, end);
+            if (length == 0) {
+                layer.refuse(PeerRefusal.MALFORMED_DATAGRAM, source);
+                return;
+            }
+            int sessionId = AeronFrames.sessionId(plaintext, at);
+            if (sessions.isFrom(sender.memberId(), AeronFrames.streamKind(plaintext, at), sessionId)) {
+                remember(sessionId, keys, !AeronFrames.isSetup(plaintext, at));
+                deliver(sender, plaintext, at, length, source, sink);
+            } else {
+                layer.refuse(PeerRefusal.UNKNOWN_STREAM, source);
+            }
+            at += length;
+        }
+    }
+
     /** The packet's sender, or null if it is rejected. A session ID has 20 bits for its sender, so two may match. */
     private DatagramPeer admit(DirectBuffer buffer, int at, int length, boolean hasTrailer, InetSocketAddress source) {
         int sessionId = AeronFrames.sessionId(buffer, at);
@@ -79,14 +141,13 @@ final class DatagramFilter {
             }
             SessionKeys keys = hasTrailer ? peer.verify(FLOW_STREAM, buffer, at, length) : null;
             if (keys != null) {
-                if (replyKeys.size() >= REPLY_KEYS_MAX) {
-                    replyKeys.clear();
-                }
-                replyKeys.put(sessionId, keys.datagrams());
+                remember(sessionId, keys, false);
                 return peer;
             }
             if (!hasTrailer && peer.keys().allowsUnauthenticatedDatagrams()) {
                 replyKeys.remove(sessionId);
+                established.remove(sessionId);
+                onUnauthenticated(AeronFrames.streamKind(buffer, at), sessionId);
                 return peer;
             }
             peer.keys().onRejectedDatagram();
@@ -96,7 +157,28 @@ final class DatagramFilter {
         return null;
     }
 
-    private void deliver(
+    private void remember(int sessionId, SessionKeys keys, boolean isEstablished) {
+        if (replyKeys.size() >= REPLY_KEYS_MAX) {
+            replyKeys.clear();
+            established.clear();
+        }
+        replyKeys.put(sessionId, keys.datagrams());
+        if (isEstablished) {
+            established.put(sessionId, keys);
+        } else {
+            established.remove(sessionId);
+        }
+    }
+
+    private void onUnauthenticated(StreamKind streamKind, int sessionId) {
+        for (DatagramPeer peer : layer.peers()) {
+            if (sessions.isFrom(peer.memberId(), streamKind, sessionId)) {
+                peer.keys().onUnauthenticatedDatagram();
+            }
+        }
+    }
+
+    private boolean deliver(
             DatagramPeer peer, DirectBuffer buffer, int at, int length, InetSocketAddress source, Sink sink) {
         packet.wrap(buffer, at, length);
         if (AeronFrames.isSetup(buffer, at)) {
@@ -104,13 +186,12 @@ final class DatagramFilter {
             if (setup.termLength() > PeerDriver.termLength(AeronFrames.streamKind(buffer, at))
                     || setup.mtuLength() <= FrameDescriptor.FRAME_ALIGNMENT) {
                 layer.refuse(PeerRefusal.MALFORMED_DATAGRAM, source);
-                return;
+                return false;
             }
             peer.onSetup(setup.mtuLength());
             layer.onSetup();
         }
-        sender = peer;
-        datagramCount += peer.datagramCount(length);
         sink.onPacket(packet, length, source);
+        return true;
     }
 }

@@ -2,6 +2,7 @@ package io.stele.transport.peer;
 
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_OFFSET;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_REPLY;
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_STREAM;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.KEY_ID_OFFSET;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.MARKER;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.MARKER_OFFSET;
@@ -9,10 +10,13 @@ import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.SEQUENCE_OFFSET;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.TAG_LENGTH;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.TAG_OFFSET;
+import static io.stele.transport.peer.EncryptedDatagramDescriptor.HEADER_LENGTH;
+import static io.stele.transport.peer.EncryptedDatagramDescriptor.LENGTH_OFFSET;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -21,8 +25,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Makes and checks the tags of {@link AuthenticatedDatagramDescriptor} under the keys of one exchange. Used by the
- * driver's thread only.
+ * Protects datagrams under the keys of one exchange: see {@link AuthenticatedDatagramDescriptor} and {@link
+ * EncryptedDatagramDescriptor}. Used by the driver's thread only.
+ *
+ * <p>No nonce repeats. Only this process sends with the key, and only this object uses nonces with a flow other than 0.
+ * {@link #begin} takes the flow's next sequence number for every use of the cipher, a retransmission included.
  */
 final class DatagramKeys {
     private final int sendKeyId;
@@ -34,6 +41,7 @@ final class DatagramKeys {
     private final ExpandableArrayBuffer datagram = new ExpandableArrayBuffer();
     private final ReplayWindow streamWindow = new ReplayWindow();
     private final ReplayWindow replyWindow = new ReplayWindow();
+    private final AtomicLong usedBytes = new AtomicLong();
     private long streamSequence;
     private long replySequence;
 
@@ -48,12 +56,7 @@ final class DatagramKeys {
         datagram.checkLimit(length + OVERHEAD);
         byte[] bytes = datagram.byteArray();
         payload.get(at, bytes, 0, length);
-        datagram.putLong(length, 0);
-        datagram.putInt(length + KEY_ID_OFFSET, sendKeyId, LITTLE_ENDIAN);
-        datagram.putByte(length + MARKER_OFFSET, MARKER);
-        datagram.putByte(length + FLOW_OFFSET, flow);
-        long sequence = flow == FLOW_REPLY ? ++replySequence : ++streamSequence;
-        datagram.putLong(length + SEQUENCE_OFFSET, sequence, LITTLE_ENDIAN);
+        begin(MARKER, flow, length);
         try {
             tagging.init(Cipher.ENCRYPT_MODE, sendKey, parameters(bytes, length));
             tagging.updateAAD(bytes, 0, length + TAG_OFFSET);
@@ -86,9 +89,63 @@ final class DatagramKeys {
         return true;
     }
 
-    private GCMParameterSpec parameters(byte[] bytes, int trailerAt) {
-        System.arraycopy(bytes, trailerAt + SEQUENCE_OFFSET, nonce, 0, Long.BYTES);
-        nonce[Long.BYTES] = bytes[trailerAt + FLOW_OFFSET];
+    /** Writes an encrypted datagram at {@code targetAt}. No position or limit changes. */
+    void encrypt(byte[] payload, int at, int length, ByteBuffer target, int targetAt) {
+        datagram.checkLimit(length + OVERHEAD);
+        byte[] bytes = datagram.byteArray();
+        begin(EncryptedDatagramDescriptor.MARKER, FLOW_STREAM, 0);
+        datagram.putShort(LENGTH_OFFSET, (short) length, LITTLE_ENDIAN);
+        try {
+            tagging.init(Cipher.ENCRYPT_MODE, sendKey, parameters(bytes, 0));
+            tagging.updateAAD(bytes, 0, HEADER_LENGTH);
+            tagging.doFinal(payload, at, length, bytes, HEADER_LENGTH);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot encrypt a peer datagram", e);
+        }
+        usedBytes.lazySet(usedBytes.get() + length + OVERHEAD);
+        target.put(targetAt, bytes, 0, length + OVERHEAD);
+    }
+
+    /** Decrypts the datagram at {@code at}, whose payload has this length; false if it is forged or a replay. */
+    boolean decrypt(DirectBuffer buffer, int at, int length, byte[] plaintext) {
+        long sequence = buffer.getLong(at + SEQUENCE_OFFSET, LITTLE_ENDIAN);
+        if (!streamWindow.isNew(sequence)) {
+            return false;
+        }
+        datagram.putBytes(0, buffer, at, length + OVERHEAD);
+        byte[] bytes = datagram.byteArray();
+        try {
+            checking.init(Cipher.DECRYPT_MODE, receiveKey, parameters(bytes, 0));
+            checking.updateAAD(bytes, 0, HEADER_LENGTH);
+            checking.doFinal(bytes, HEADER_LENGTH, length + TAG_LENGTH, plaintext, 0);
+        } catch (AEADBadTagException e) {
+            return false;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot decrypt a peer datagram", e);
+        }
+        usedBytes.lazySet(usedBytes.get() + length + OVERHEAD);
+        streamWindow.add(sequence);
+        return true;
+    }
+
+    /** Any thread. The bytes of the encrypted datagrams in both directions. */
+    long usedBytes() {
+        return usedBytes.get();
+    }
+
+    /** Writes the fields that both formats have. */
+    private void begin(byte marker, byte flow, int at) {
+        datagram.putLong(at, 0);
+        datagram.putInt(at + KEY_ID_OFFSET, sendKeyId, LITTLE_ENDIAN);
+        datagram.putByte(at + MARKER_OFFSET, marker);
+        datagram.putByte(at + FLOW_OFFSET, flow);
+        long sequence = flow == FLOW_REPLY ? ++replySequence : ++streamSequence;
+        datagram.putLong(at + SEQUENCE_OFFSET, sequence, LITTLE_ENDIAN);
+    }
+
+    private GCMParameterSpec parameters(byte[] bytes, int fieldsAt) {
+        System.arraycopy(bytes, fieldsAt + SEQUENCE_OFFSET, nonce, 0, Long.BYTES);
+        nonce[Long.BYTES] = bytes[fieldsAt + FLOW_OFFSET];
         return new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce);
     }
 }

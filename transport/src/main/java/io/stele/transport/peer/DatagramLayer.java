@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import io.aeron.protocol.StatusMessageFlyweight;
 import io.stele.transport.platform.UdpOffload;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
@@ -107,6 +109,22 @@ final class DatagramLayer {
 
     void remove(PeerSendEndpoint sender) {
         senders.remove(sender);
+    }
+
+    /** Whether a status message will travel with the streams to the process that has these keys. */
+    boolean deferStatus(SessionKeys keys, StreamKind streamKind, DirectBuffer status) {
+        for (int i = senders.size() - 1; i >= 0; i--) {
+            if (senders.get(i).bundlesFor(keys)) {
+                return senders.get(i).deferStatus(streamKind, status);
+            }
+        }
+        return false;
+    }
+
+    void onBundledStatus(SessionKeys keys, StatusMessageFlyweight status) {
+        for (int i = 0; i < senders.size(); i++) {
+            senders.get(i).onBundledStatus(keys, status);
+        }
     }
 
     /** Follows each duty cycle of the driver. Returns whether another one should follow at once. */

@@ -44,6 +44,20 @@ final class DatagramPeer {
         return null;
     }
 
+    /** Like {@link #verify}, for an encrypted datagram. */
+    SessionKeys decrypt(DirectBuffer buffer, int at, int length, byte[] plaintext) {
+        int keyId = buffer.getInt(at + KEY_ID_OFFSET, LITTLE_ENDIAN);
+        for (SessionKeys session : keys.valid()) {
+            if ((int) session.peer().keyId() == keyId
+                    && session.datagrams() != null
+                    && session.datagrams().decrypt(buffer, at, length, plaintext)) {
+                session.confirm();
+                return session;
+            }
+        }
+        return null;
+    }
+
     void onSetup(int mtu) {
         datagramLength = mtu;
     }

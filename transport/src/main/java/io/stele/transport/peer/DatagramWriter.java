@@ -67,8 +67,17 @@ final class DatagramWriter implements AutoCloseable {
      * @param keys null to send it without a tag
      * @return false if it was not taken, and is to be offered again
      */
-    @SuppressWarnings("ReferenceEquality") // compares identity, not contents
     boolean send(ByteBuffer payload, int at, int length, DatagramKeys keys) {
+        return add(payload, at, length, keys, false);
+    }
+
+    /** Like {@link #send}, but encrypts the payload, which must be on the heap and may be reused at once. */
+    boolean sendEncrypted(ByteBuffer payload, int at, int length, DatagramKeys keys) {
+        return add(payload, at, length, keys, true);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // compares identity, not contents
+    private boolean add(ByteBuffer payload, int at, int length, DatagramKeys keys, boolean isEncrypted) {
         int overhead = keys == null ? 0 : OVERHEAD;
         boolean joins = batch != null
                 && hasCapacity()
@@ -82,7 +91,9 @@ final class DatagramWriter implements AutoCloseable {
             start = keys == null ? at : 0;
             end = start;
         }
-        if (keys != null) {
+        if (isEncrypted) {
+            keys.encrypt(payload.array(), payload.arrayOffset() + at, length, batch.clear(), end);
+        } else if (keys != null) {
             keys.wrap(FLOW_STREAM, payload.clear(), at, length, batch.clear(), end);
         }
         end += length + overhead;

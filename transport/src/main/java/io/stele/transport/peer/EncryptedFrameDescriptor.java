@@ -17,9 +17,14 @@ package io.stele.transport.peer;
  *   +---------------------------------------------------------------+
  * 32|              ciphertext ..., then a 16-byte tag
  * </pre>
+ *
+ * <p>From feature level 4, a piece within encrypted datagrams is only <em>numbered</em>: it has the magic 'S' 'n', the
+ * plaintext in place of the ciphertext, and no tag. Its key ID and sequence number still make it arrive at most once,
+ * even if old datagrams reopen a stream that has ended.
  */
 final class EncryptedFrameDescriptor {
     static final short MAGIC = 0x6553;
+    static final short NUMBERED_MAGIC = 0x6E53;
 
     static final int FRAME_NUMBER_OFFSET = 0;
     static final int STREAM_KIND_OFFSET = 5;

@@ -129,6 +129,9 @@ public final class KeyExchange {
 
     KeyOffer newOffer(long memberId, PeerKeys peer) {
         KeyOffer offer = KeyOffer.generate(identity, memberId);
+        if (peer.acceptsEncryptedDatagrams()) {
+            offer.acceptEncryptedDatagrams();
+        }
         return peer.offersDatagramAuthentication() ? offer.offerDatagramAuthentication() : offer;
     }
 

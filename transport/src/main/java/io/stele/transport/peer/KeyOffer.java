@@ -15,8 +15,10 @@ import javax.crypto.spec.SecretKeySpec;
  *   48  AES-256 key        80  duplicate token, 16 bytes
  * </pre>
  *
- * <p>From feature level 3, a key ID whose high half is "AUTH" offers to authenticate datagrams. Earlier releases draw
+ * <p>A key ID whose high half is "AUTH" offers to authenticate datagrams. Earlier releases draw
  * all of it at random, and attach no meaning to it. A pair authenticates its datagrams if both offers say so.
+ *
+ * <p>Likewise, a token that begins with "ENCR" says that the sender accepts frames which only their datagrams protect.
  *
  * <p>Each process draws its own sending keys and never stores them, so neither a restart nor a peer can make it repeat
  * a nonce.
@@ -27,6 +29,7 @@ final class KeyOffer {
 
     private static final int VERSION = 1;
     private static final int AUTHENTICATES_DATAGRAMS = 0x41555448;
+    private static final int ACCEPTS_ENCRYPTED_DATAGRAMS = 0x454E4352;
     private static final int VERSION_OFFSET = 4;
     private static final int CLUSTER_OFFSET = 8;
     private static final int SENDER_OFFSET = 16;
@@ -64,6 +67,15 @@ final class KeyOffer {
 
     boolean offersDatagramAuthentication() {
         return fields.getInt(KEY_ID_OFFSET) == AUTHENTICATES_DATAGRAMS;
+    }
+
+    KeyOffer acceptEncryptedDatagrams() {
+        fields.putInt(TOKEN_OFFSET, ACCEPTS_ENCRYPTED_DATAGRAMS);
+        return this;
+    }
+
+    boolean acceptsEncryptedDatagrams() {
+        return fields.getInt(TOKEN_OFFSET) == ACCEPTS_ENCRYPTED_DATAGRAMS;
     }
 
     boolean isWellFormed() {

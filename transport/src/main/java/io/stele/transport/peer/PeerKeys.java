@@ -28,8 +28,17 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  * <p>Without keys nothing is then sent or accepted: a failed exchange never leads to plaintext. A pair that is
  * exchanging plaintext when the requirement begins has {@link #SWITCH_NS} to switch, so that no request is lost.
  *
- * <p>Where encryption is required, datagrams must be authenticated too, from feature level 3 on. The exception is a
- * peer whose latest exchange did not offer it, because it has not reached that level yet.
+ * <p>Where encryption is required, datagrams must be authenticated too. The exception is a peer whose latest
+ * exchange did not offer it: an earlier release below feature level 3.
+ *
+ * <p>From feature level 4, datagrams are encrypted and the frames in them are not. Aeron's buffers outlive any keys,
+ * so two rules are permanent:
+ *
+ * <ul>
+ *   <li>A socket whose streams may hold such a frame never sends an unencrypted datagram again.
+ *   <li>A process that has let one unauthenticated datagram into a peer's streams does not trust such frames from that
+ *       peer, which goes on encrypting each frame.
+ * </ul>
  *
  * <p>Several sets of keys are valid at once: during a rekey, when both sides dial, and when two processes claim to be
  * the member.
@@ -75,6 +84,11 @@ final class PeerKeys {
     private volatile boolean offersDatagramAuthentication;
     private volatile boolean allowsUnauthenticatedDatagrams;
     private volatile boolean hasRejectedDatagram;
+    private volatile boolean hasUnauthenticatedBytes;
+    private boolean mayEncryptDatagrams;
+
+    /** The sockets to the peer have rising numbers. Those up to this one send only encrypted datagrams. */
+    private volatile long lastEncryptedSocket = -1;
 
     /** @param acceptedBootId the boot ID of the process that is accepted as the member; 0 if there is none yet */
     PeerKeys(boolean hasCertificate, LongSupplier acceptedBootId) {
@@ -133,6 +147,43 @@ final class PeerKeys {
     /** Any thread. */
     boolean allowsUnauthenticatedDatagrams() {
         return allowsUnauthenticatedDatagrams;
+    }
+
+    /** The cluster has feature level 4. */
+    void allowDatagramEncryption() {
+        mayEncryptDatagrams = true;
+    }
+
+    /** Whether the sockets to the peer should encrypt their datagrams. */
+    boolean shouldEncryptDatagrams() {
+        SessionKeys newest = newestOf(0);
+        return mayEncryptDatagrams && !allowsUnauthenticatedDatagrams && newest != null && newest.canEncryptDatagrams();
+    }
+
+    void encryptSocket(long number) {
+        lastEncryptedSocket = Math.max(lastEncryptedSocket, number);
+    }
+
+    /** Any thread. */
+    boolean isSocketEncrypted(long number) {
+        return number <= lastEncryptedSocket;
+    }
+
+    /** Any thread. Must precede handing an unauthenticated datagram to Aeron. */
+    void onUnauthenticatedDatagram() {
+        if (!hasUnauthenticatedBytes) {
+            hasUnauthenticatedBytes = true;
+        }
+    }
+
+    /** Whether the peer's streams may hold bytes from another host. */
+    boolean hasUnauthenticatedBytes() {
+        return hasUnauthenticatedBytes;
+    }
+
+    /** Any thread. Whether this process offers to trust frames that only their datagrams protect. */
+    boolean acceptsEncryptedDatagrams() {
+        return offersDatagramAuthentication && !allowsUnauthenticatedDatagrams && !hasUnauthenticatedBytes;
     }
 
     /** Any thread. A datagram in the peer's name had no valid tag: the peer may have restarted without keys. */
@@ -266,6 +317,7 @@ final class PeerKeys {
         SessionKeys keys = forSending();
         return keys == null
                 || isOutOfSync
+                || acceptsEncryptedDatagrams() != keys.own().acceptsEncryptedDatagrams()
                 || keys.needsRekey(nowNs, rekeyAgeNs)
                 || (offersDatagramAuthentication && !keys.own().offersDatagramAuthentication());
     }

@@ -36,8 +36,11 @@ public interface PeerLink extends AutoCloseable {
     /** Sets this member's own peer URLs as the member list has them. Called before the peers of that list are added. */
     default void ownAddresses(List<PeerAddress> addresses) {}
 
-    /** Lets pairs that encrypt their frames authenticate their datagrams too. Needs feature level 3. */
+    /** Lets pairs that encrypt their frames authenticate their datagrams too, if both members offer it. */
     default void authenticateDatagrams() {}
+
+    /** Encrypts datagrams instead of frames, for the peers that accept it. Needs feature level 4. */
+    default void encryptDatagrams() {}
 
     /** Removes a member. Its frames are no longer accepted. */
     void removePeer(long memberId);

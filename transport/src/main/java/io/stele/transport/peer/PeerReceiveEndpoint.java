@@ -147,6 +147,12 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         reply.wrap(buffer, buffer.position(), length);
         int sessionId = reply.getInt(REPLY_SESSION_OFFSET, ByteOrder.LITTLE_ENDIAN);
         StreamKind streamKind = PeerDriver.streamKind(reply.getInt(REPLY_STREAM_OFFSET, ByteOrder.LITTLE_ENDIAN));
+        SessionKeys established = layer.filter().establishedKeys(sessionId);
+        if (established != null
+                && AeronFrames.isPlainStatus(reply, 0, length)
+                && layer.deferStatus(established, streamKind, reply)) {
+            return length;
+        }
         DatagramPeer peer = layer.senderOf(streamKind, sessionId);
         DatagramKeys keys = layer.filter().replyKeys(sessionId);
         if (keys != null) {

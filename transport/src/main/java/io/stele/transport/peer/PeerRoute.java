@@ -170,6 +170,9 @@ final class PeerRoute {
 
     /** Follows the member to another address, and reopens streams that failed or got no response. */
     void onTick(long nowNs) {
+        for (PeerStream stream : streams) {
+            stream.updateEncryption();
+        }
         if (isConnected()) {
             onConnected(nowNs);
             return;

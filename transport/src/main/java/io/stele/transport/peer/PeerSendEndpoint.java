@@ -4,11 +4,13 @@ import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_REPLY
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
 
 import io.aeron.CommonContext;
+import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
@@ -18,6 +20,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.NanoClock;
@@ -29,6 +32,8 @@ import org.agrona.concurrent.status.AtomicCounter;
  *
  * <p>Datagrams are authenticated with the keys of the process that replies here. While none does, the peer may have
  * restarted, so each process that has exchanged keys since gets a copy that it can verify.
+ *
+ * <p>Once its streams may hold unencrypted frames, the socket sends only encrypted datagrams, for as long as it exists.
  *
  * <p>A host answers a packet for a closed port, and the kernel reports that with the next call on the socket. Aeron
  * ignores it; here it is passed on, because it shows the end of a peer's process much sooner than silence does.
@@ -42,10 +47,16 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private final DatagramLayer layer;
     private final DatagramPeer peer;
     private final DatagramWriter writer;
+    private final DatagramBundle bundle;
+    private final UnsafeBuffer packet = new UnsafeBuffer(0, 0);
     private final SocketReads.Socket reads;
     private final NanoClock clock;
     private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
     private final List<NetworkPublication> publications = new ArrayList<>();
+
+    /** Aeron hands it over only with a status message that it has read itself. */
+    private DriverConductorProxy conductor;
+
     private boolean hasSent;
     private Runnable closing = () -> {};
 
@@ -64,6 +75,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         repliedNs = clock.nanoTime() - SILENCE_NS;
         int mtu = (int) SystemUtil.parseSize("mtu", channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME));
         writer = new DatagramWriter(new Socket(), mtu, peer.counts(), clock);
+        bundle = new DatagramBundle(mtu, this::sendEncrypted);
     }
 
     @Override
@@ -86,6 +98,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             isDrained &= PublicationSender.drain(publications.get(i), clock.nanoTime());
         }
         hasSent = false;
+        bundle.flush(clock.nanoTime());
         writer.flush();
         return isDrained;
     }
@@ -109,8 +122,15 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     public int send(ByteBuffer buffer) {
         int at = buffer.position();
         int length = buffer.remaining();
-        SessionKeys keys = peer.keys().newestOf(replierBootId);
-        keys = keys == null ? peer.keys().newestOf(0) : keys;
+        if (isEncrypted()) {
+            packet.wrap(buffer, at, length);
+            boolean isTaken = (AeronFrames.isHeartbeat(packet)
+                            && bundle.defer(AeronFrames.streamKind(packet, 0), packet, clock.nanoTime()))
+                    || bundle.add(packet);
+            hasSent |= isTaken;
+            return isTaken ? length : 0;
+        }
+        SessionKeys keys = sendingKeys();
         DatagramKeys tagging = keys == null ? null : keys.datagrams();
         if (keys == null && !peer.keys().allowsUnauthenticatedDatagrams()) {
             return length; // lost, as it would be at the peer
@@ -119,13 +139,40 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             return 0;
         }
         hasSent = true;
-        if (keys != null && clock.nanoTime() - repliedNs >= SILENCE_NS) {
-            sendCopies(buffer, at, length, keys);
+        if (keys != null && isSilent()) {
+            sendCopies(buffer, at, length, keys, false);
         }
         return length;
     }
 
-    private void sendCopies(ByteBuffer buffer, int at, int length, SessionKeys used) {
+    private boolean sendEncrypted(ByteBuffer payload, int at, int length) {
+        SessionKeys keys = sendingKeys();
+        if (keys == null) {
+            return true; // lost, as it would be at the peer
+        }
+        if (keys.canEncryptDatagrams() && !writer.sendEncrypted(payload, at, length, keys.datagrams())) {
+            return false;
+        }
+        if (isSilent()) {
+            sendCopies(payload, at, length, keys, true);
+        }
+        return true;
+    }
+
+    private boolean isEncrypted() {
+        return peer.keys().isSocketEncrypted(udpChannel().tag());
+    }
+
+    private boolean isSilent() {
+        return clock.nanoTime() - repliedNs >= SILENCE_NS;
+    }
+
+    private SessionKeys sendingKeys() {
+        SessionKeys keys = peer.keys().newestOf(replierBootId);
+        return keys == null ? peer.keys().newestOf(0) : keys;
+    }
+
+    private void sendCopies(ByteBuffer buffer, int at, int length, SessionKeys used, boolean isEncrypted) {
         for (SessionKeys keys : peer.keys().valid()) {
             if (keys.equals(used) && keys.peer().bootId() == replierBootId) {
                 break; // older keys are those of its predecessors, and it would reject them as forged
@@ -133,12 +180,53 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             if (keys.datagrams() != null
                     && !keys.equals(used)
                     && keys.equals(peer.keys().newestOf(keys.peer().bootId()))) {
-                writer.send(buffer, at, length, keys.datagrams());
+                if (!isEncrypted) {
+                    writer.send(buffer, at, length, keys.datagrams());
+                } else if (keys.canEncryptDatagrams()) {
+                    writer.sendEncrypted(buffer, at, length, keys.datagrams());
+                }
             }
         }
-        if (used.datagrams() != null && peer.keys().allowsUnauthenticatedDatagrams()) {
+        if (!isEncrypted && used.datagrams() != null && peer.keys().allowsUnauthenticatedDatagrams()) {
             writer.send(buffer, at, length, null);
         }
+    }
+
+    /** Whether bundles from this socket are known to reach the process that has these keys. */
+    boolean bundlesFor(SessionKeys keys) {
+        return keys.peer().sender() == peer.memberId()
+                && keys.peer().bootId() == replierBootId
+                && isEncrypted()
+                && !isSilent();
+    }
+
+    boolean deferStatus(StreamKind streamKind, DirectBuffer status) {
+        return bundle.defer(streamKind, status, clock.nanoTime());
+    }
+
+    /** Takes a status message from a peer's bundle, if it concerns a stream of this socket. */
+    void onBundledStatus(SessionKeys keys, StatusMessageFlyweight status) {
+        if (conductor == null || keys.peer().sender() != peer.memberId()) {
+            return;
+        }
+        for (int i = 0; i < publications.size(); i++) {
+            if (publications.get(i).sessionId() == status.sessionId()) {
+                replierBootId = keys.peer().bootId();
+                repliedNs = clock.nanoTime();
+                onStatusMessage(status, status, status.capacity(), connectAddress, conductor);
+            }
+        }
+    }
+
+    @Override
+    public void onStatusMessage(
+            StatusMessageFlyweight status,
+            UnsafeBuffer buffer,
+            int length,
+            InetSocketAddress source,
+            DriverConductorProxy proxy) {
+        conductor = proxy;
+        super.onStatusMessage(status, buffer, length, source, proxy);
     }
 
     @Override

@@ -28,6 +28,7 @@ final class PeerStream {
     private final ExpandableArrayBuffer batch = new ExpandableArrayBuffer();
     private int batchLength;
     private ExclusivePublication publication;
+    private int socketNumber;
     private int pieceLengthMax;
     private int frameNumber;
     private int frameLength;
@@ -69,12 +70,25 @@ final class PeerStream {
     }
 
     /** Switches to a new publication. The previous one, if any, has ended. */
-    void open(ExclusivePublication newPublication) {
+    void open(ExclusivePublication newPublication, int newSocketNumber) {
         close();
+        socketNumber = newSocketNumber;
         publication = newPublication;
         pieceLengthMax = newPublication.maxMessageLength()
                 - PeerFrameDescriptor.HEADER_LENGTH
                 - EncryptedFrameDescriptor.OVERHEAD;
+    }
+
+    /** Starts to encrypt datagrams. A socket cannot stop that, so a peer that needs it to stop gets a new stream. */
+    void updateEncryption() {
+        if (publication == null) {
+            return;
+        }
+        if (keys.shouldEncryptDatagrams()) {
+            keys.encryptSocket(socketNumber);
+        } else if (keys.isSocketEncrypted(socketNumber) && !isConnected()) {
+            close();
+        }
     }
 
     int send(DirectBuffer buffer, int offset, int length) {
@@ -220,6 +234,12 @@ final class PeerStream {
         }
         if (!publication.isClosed() && publication.availableWindow() <= 0) { // do not encrypt what cannot be sent
             return publication.isConnected() ? Publication.BACK_PRESSURED : Publication.NOT_CONNECTED;
+        }
+        if (keys.isSocketEncrypted(socketNumber)
+                && session.canEncryptDatagrams()
+                && !keys.allowsUnauthenticatedDatagrams()) {
+            int headersLength = encrypter.number(session, streamKind, frameNumber, header);
+            return publication.offer(encrypter.piece(), 0, headersLength, body, offset, length, null);
         }
         int pieceLength = encrypter.encrypt(session, streamKind, frameNumber, header, body, offset, length);
         return publication.offer(encrypter.piece(), 0, pieceLength);

@@ -82,6 +82,11 @@ final class SessionKeys {
         return datagrams;
     }
 
+    /** Whether the peer accepts encrypted datagrams under these keys. */
+    boolean canEncryptDatagrams() {
+        return datagrams != null && peer.acceptsEncryptedDatagrams();
+    }
+
     /** Records that the peer has these keys too, so that they can be used for sending. */
     void confirm() {
         if (!isConfirmed) {
@@ -98,11 +103,15 @@ final class SessionKeys {
     }
 
     boolean needsRekey(long nowNs, long rekeyAgeNs) {
-        return ageNs(nowNs) >= rekeyAgeNs || usedBytes >= REKEY_BYTES;
+        return ageNs(nowNs) >= rekeyAgeNs || totalBytes() >= REKEY_BYTES;
     }
 
     boolean isExpired(long nowNs) {
-        return ageNs(nowNs) >= AGE_NS_MAX || usedBytes >= BYTES_MAX || isRevoked.getAsBoolean();
+        return ageNs(nowNs) >= AGE_NS_MAX || totalBytes() >= BYTES_MAX || isRevoked.getAsBoolean();
+    }
+
+    private long totalBytes() {
+        return usedBytes + (datagrams == null ? 0 : datagrams.usedBytes());
     }
 
     long nextSequence() {

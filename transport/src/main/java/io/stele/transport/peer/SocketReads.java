@@ -67,9 +67,11 @@ final class SocketReads {
     /**
      * The scope of a periodic run, which finds the packets that were not reported. A watcher that has reported a packet
      * since the last such run is running, and so reports those at its other sockets too.
+     *
+     * @param hasWaited see {@link SocketWatcher#takeHasWaited}
      */
-    Scope takePeriodicScope() {
-        Scope periodic = hasWatcherRun ? Scope.UNWATCHED : Scope.ALL;
+    Scope takePeriodicScope(boolean hasWaited) {
+        Scope periodic = hasWatcherRun || hasWaited ? Scope.UNWATCHED : Scope.ALL;
         hasWatcherRun = false;
         return periodic;
     }

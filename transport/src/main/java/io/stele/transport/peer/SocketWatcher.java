@@ -12,4 +12,9 @@ public interface SocketWatcher {
      * @return a task that stops watching; run it before closing the socket, whose descriptor may then be reused
      */
     Runnable watch(DatagramChannel channel, Runnable onPacket);
+
+    /** Whether the polling thread has waited on the sockets since the last call, so that all arrivals were reported. */
+    default boolean takeHasWaited() {
+        return false;
+    }
 }

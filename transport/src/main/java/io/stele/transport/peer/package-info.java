@@ -19,9 +19,9 @@
  *       messages take at most 16 MiB in all.
  * </ul>
  *
- * <p>From feature level 3, each datagram also carries a GMAC tag under the same key and a nonce of its own, 32 bytes in
- * all ({@code AuthenticatedDatagramDescriptor}). It is checked, with a window against replay, before Aeron sees the
- * datagram. Each side offers this inside the TLS exchange, so a member that has not reached the level can still catch
- * up, and no other host can turn it off.
+ * <p>With TLS, each datagram has a tag and a nonce of its own, 32 bytes in all. It is checked, with a window against
+ * replay, before Aeron sees the datagram. From feature level 4 the same pass encrypts it ({@code
+ * EncryptedDatagramDescriptor}). Below that, each frame is encrypted and the tag is added ({@code
+ * AuthenticatedDatagramDescriptor}). Each side offers these inside the TLS exchange, where no other host can interfere.
  */
 package io.stele.transport.peer;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ public final class SimEncryption {
     public static final class Datagram {
         private final byte[] bytes;
         private final boolean isTagged;
+        private boolean isEncrypted;
         private boolean wasDelivered;
 
         private Datagram(byte[] bytes, boolean isTagged) {
@@ -65,6 +67,7 @@ public final class SimEncryption {
     private final FrameAuthenticator authenticator;
     private final Map<Long, Peer> peers = new TreeMap<>();
     private boolean authenticatesDatagrams;
+    private boolean encryptsDatagrams;
 
     public SimEncryption(PeerIdentity identity, NanoClock clock, FrameGate gate, Dialer dialer) {
         this.identity = identity;
@@ -72,7 +75,8 @@ public final class SimEncryption {
         this.gate = gate;
         this.dialer = dialer;
         exchange = new KeyExchange(identity, clock, chain -> false);
-        authenticator = new FrameAuthenticator(gate, id -> peers.containsKey(id) ? peers.get(id).keys : null);
+        authenticator =
+                new FrameAuthenticator(gate, id -> peers.containsKey(id) ? peers.get(id).keys : null, id -> true);
     }
 
     public void addPeer(long memberId) {
@@ -81,6 +85,9 @@ public final class SimEncryption {
             keys.rekeyAgeNs(REKEY_AGE_NS);
             if (authenticatesDatagrams) {
                 keys.offerDatagramAuthentication();
+            }
+            if (encryptsDatagrams) {
+                keys.allowDatagramEncryption();
             }
             keys.onUrls(true, true, clock.nanoTime());
             peers.put(memberId, new Peer(keys, clock.nanoTime() - RETRY_NS));
@@ -96,6 +103,11 @@ public final class SimEncryption {
     public void authenticateDatagrams() {
         authenticatesDatagrams = true;
         peers.values().forEach(peer -> peer.keys.offerDatagramAuthentication());
+    }
+
+    public void encryptDatagrams() {
+        encryptsDatagrams = true;
+        peers.values().forEach(peer -> peer.keys.allowDatagramEncryption());
     }
 
     public boolean canSend(long memberId) {
@@ -148,6 +160,10 @@ public final class SimEncryption {
         PeerKeys peer = peers.get(memberId).keys;
         List<Datagram> datagrams = new ArrayList<>();
         for (SessionKeys keys : isChallenge ? peer.forEachProcess() : List.of(peer.forSending())) {
+            if (peer.shouldEncryptDatagrams() && keys.canEncryptDatagrams()) {
+                datagrams.add(encrypt(keys, kind, header, body));
+                continue;
+            }
             int length = encrypter.encrypt(keys, kind, encrypter.nextFrameNumber(), header, body, 0, body.capacity());
             boolean isTagged = keys.datagrams() != null;
             byte[] bytes = new byte[length + (isTagged ? OVERHEAD : 0)];
@@ -160,21 +176,42 @@ public final class SimEncryption {
         return datagrams;
     }
 
+    private Datagram encrypt(SessionKeys keys, StreamKind kind, DirectBuffer header, DirectBuffer body) {
+        int bodyAt = encrypter.number(keys, kind, encrypter.nextFrameNumber(), header);
+        byte[] piece = new byte[bodyAt + body.capacity()];
+        encrypter.piece().getBytes(0, piece, 0, bodyAt);
+        body.getBytes(0, piece, bodyAt, body.capacity());
+        Datagram datagram = new Datagram(new byte[piece.length + OVERHEAD], true);
+        datagram.isEncrypted = true;
+        keys.datagrams().encrypt(piece, 0, piece.length, ByteBuffer.wrap(datagram.bytes), 0);
+        return datagram;
+    }
+
     /** Receives {@code arrived} in place of what was sent, and fails if it accepts an altered or repeated piece. */
     public void onDatagram(SimEncryption from, Datagram sent, UnsafeBuffer arrived, PeerHandler handler) {
         int length = arrived.capacity() - (sent.isTagged ? OVERHEAD : 0);
         Peer peer = peers.get(from.identity.memberId());
-        if (sent.isTagged && peer != null) {
+        UnsafeBuffer piece = sent.isEncrypted ? new UnsafeBuffer(new byte[arrived.capacity()]) : arrived;
+        if (peer == null && sent.isEncrypted) {
+            gate.refuse(PeerRefusal.STRANGER, from.identity.memberId(), 0);
+            return;
+        }
+        if (peer != null && !sent.isTagged) {
+            peer.keys.onUnauthenticatedDatagram();
+        } else if (peer != null) {
             if (Arrays.stream(peer.keys.valid())
-                    .noneMatch(keys ->
-                            keys.datagrams() != null && keys.datagrams().verify(FLOW_STREAM, arrived, 0, length))) {
+                    .map(SessionKeys::datagrams)
+                    .filter(Objects::nonNull)
+                    .noneMatch(keys -> sent.isEncrypted
+                            ? keys.decrypt(arrived, 0, length, piece.byteArray())
+                            : keys.verify(FLOW_STREAM, arrived, 0, length))) {
                 peer.keys.onRejectedDatagram();
                 peer.keys.onConnection(false, clock.nanoTime());
                 return;
             }
             requireFirstAndIntact(sent, arrived, arrived.capacity());
         }
-        authenticator.onPiece(arrived, 0, length, clock.nanoTime(), handler);
+        authenticator.onPiece(piece, 0, length, clock.nanoTime(), handler);
         if (authenticator.delivering() != null) {
             requireFirstAndIntact(sent, arrived, length);
             sent.wasDelivered = true;

@@ -56,6 +56,8 @@ class EncryptedPeerLinkTest {
     private CertificateAuthority ca;
     private long lastBootId;
     private boolean authenticatesDatagrams = true;
+    private boolean encryptsDatagrams;
+    private long livenessNs = TimeUnit.SECONDS.toNanos(10);
 
     @BeforeEach
     void createAuthority() {
@@ -68,10 +70,11 @@ class EncryptedPeerLinkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @ValueSource(ints = {2, 3, 4})
     @Tag("slow")
-    void shouldHideFramesFromConversionThroughRekeyAndRestart(boolean atLevelThree) throws IOException {
-        authenticatesDatagrams = atLevelThree;
+    void shouldHideFramesFromConversionThroughRekeyAndRestart(int level) throws IOException {
+        authenticatesDatagrams = level >= 3;
+        encryptsDatagrams = level >= 4;
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, false);
@@ -174,9 +177,74 @@ class EncryptedPeerLinkTest {
         });
     }
 
-    /** A stalled peer looks like one that may have restarted. */
     @Test
-    void shouldSendAStalledPeerNothingUnderTheKeysOfItsPreviousProcess() throws IOException {
+    @Tag("slow")
+    void shouldLoseAndShowNoFrameWhileItStartsToEncryptDatagramsOnALossyLink() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, true);
+        deliver(two, one, "secret");
+        Random random = new Random(4);
+        two.tap.lose(() -> {
+            if (two.tap.relayed().size() >= 500) {
+                one.link.encryptDatagrams();
+                two.link.encryptDatagrams();
+            }
+            return random.nextInt(200) == 0;
+        });
+        deliverBurst(one, two);
+        awaitEncryptedDatagrams(one, two);
+        skippedNs.addAndGet(SessionKeys.REKEY_AGE_NS);
+        deliverBurst(one, two);
+        awaitKeysNewerThan(one, two, SessionKeys.REKEY_AGE_NS);
+        deliver(one, two, "secret".repeat(100_000));
+
+        Member duplicate = new Member(2, two.tls, freePort());
+        duplicate.link.encryptDatagrams();
+        duplicate.link.addPeer(1, new PeerAddress(HOST, one.port, true));
+        until(() -> {
+            duplicate.send(1, "secret of a duplicate");
+            return !duplicate.received.reportedDuplicateBy.isEmpty();
+        });
+        assertEquals(List.of(), two.received.reportedDuplicateBy);
+        assertEquals(0, two.link.counters().streamResets());
+        assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldOpenNewStreamsForAProcessThatCannotDecryptDatagrams() throws IOException {
+        encryptsDatagrams = true;
+        livenessNs = TimeUnit.SECONDS.toNanos(2);
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, true);
+        awaitEncryptedDatagrams(one, two);
+        until(() -> two.send(1, "up") == SendResult.QUEUED && !one.received.frames.isEmpty());
+        two.close();
+        authenticatesDatagrams = false;
+        encryptsDatagrams = false;
+        Member older = new Member(2, two.tls, two.port);
+        introduce(one, older, true);
+        until(() -> {
+            older.send(1, "up");
+            one.send(2, "secret");
+            return older.received.events.contains("1: secret");
+        });
+        assertFalse(older.tap.hasSeen("secret"));
+    }
+
+    private void awaitEncryptedDatagrams(Member one, Member two) throws IOException {
+        until(() -> Stream.of(one.link.keysOf(2), two.link.keysOf(1))
+                .map(PeerKeys::forSending)
+                .allMatch(keys -> keys != null && keys.datagrams().usedBytes() > 0));
+    }
+
+    /** A stalled peer looks like one that may have restarted. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSendAStalledPeerNothingUnderTheKeysOfItsPreviousProcess(boolean atLevelFour) throws IOException {
+        encryptsDatagrams = atLevelFour;
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, true);
@@ -221,8 +289,10 @@ class EncryptedPeerLinkTest {
         }
     }
 
-    @Test
-    void shouldCutOffAMemberWhenItsCertificateIsRevoked() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCutOffAMemberWhenItsCertificateIsRevoked(boolean atLevelFour) throws IOException {
+        encryptsDatagrams = atLevelFour;
         CertificateFiles revoked = ca.issue("two", HOST);
         Member one = new Member(1, tls(ca.settings(ca.issue("one", HOST)).crlFile(ca.revoke())), freePort());
         Member two = new Member(2, tls(ca.settings(revoked)), freePort());
@@ -359,10 +429,13 @@ class EncryptedPeerLinkTest {
                     .offload(new LinuxUdpOffload())
                     .log(warnings::add);
             context.clock = EncryptedPeerLinkTest.this::nowNs;
-            context.livenessNs = TimeUnit.SECONDS.toNanos(10);
+            context.livenessNs = livenessNs;
             link = new AeronPeerLink(context);
             if (authenticatesDatagrams) {
                 link.authenticateDatagrams();
+            }
+            if (encryptsDatagrams) {
+                link.encryptDatagrams();
             }
             listener = new NettyClientLink(new ClientLinkContext()
                     .identity(7, id, "m" + id, "test")

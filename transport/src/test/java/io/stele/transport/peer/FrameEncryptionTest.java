@@ -36,7 +36,9 @@ class FrameEncryptionTest {
                 }
             });
     private final PeerKeys keys = new PeerKeys(true, () -> gate.acceptedBootId(2));
-    private final FrameAuthenticator authenticator = new FrameAuthenticator(gate, id -> id == 2 ? keys : null);
+    private long streamOwner = 2;
+    private final FrameAuthenticator authenticator =
+            new FrameAuthenticator(gate, id -> id == 2 ? keys : null, id -> id == streamOwner);
     private long nowNs;
     private final KeyExchange exchange = new KeyExchange(ONE, () -> nowNs, chain -> false);
 
@@ -184,9 +186,49 @@ class FrameEncryptionTest {
         assertFalse(keys.hasAdded());
     }
 
+    @Test
+    void shouldAcceptANumberedPieceOnceAndOnlyFromAStreamThatWasAlwaysAuthenticated() {
+        deliver(numbered(exchange(TWO), "not offered"));
+        keys.offerDatagramAuthentication();
+        advance(SessionKeys.AGE_NS_MAX);
+        SessionKeys session = exchange(KeyOffer.generate(TWO, 1).offerDatagramAuthentication());
+        assertTrue(session.canEncryptDatagrams());
+        byte[] genuine = numbered(session, "genuine");
+        deliver(genuine, genuine);
+
+        streamOwner = 3;
+        deliver(numbered(session, "on another member's stream"));
+        streamOwner = 2;
+        advance(PeerKeys.SWITCH_NS);
+        assertFalse(keys.needsExchange(nowNs));
+        keys.onUnauthenticatedDatagram();
+        deliver(numbered(session, "possibly forged"), encrypted(session, StreamKind.BULK, "encrypted"));
+
+        assertEquals(
+                List.of("genuine", "encrypted"),
+                received.frames.stream()
+                        .map(frame -> new String(frame, StandardCharsets.US_ASCII))
+                        .toList());
+        assertTrue(keys.needsExchange(nowNs));
+        assertFalse(exchange.newOffer(2, keys).acceptsEncryptedDatagrams());
+    }
+
+    private static byte[] numbered(SessionKeys session, String text) {
+        byte[] inner = plaintext(StreamKind.BULK, text);
+        FrameEncrypter encrypter = new FrameEncrypter();
+        encrypter.number(session, StreamKind.BULK, 0, new UnsafeBuffer(inner));
+        byte[] piece =
+                Arrays.copyOf(encrypter.piece().byteArray(), EncryptedFrameDescriptor.HEADER_LENGTH + inner.length);
+        System.arraycopy(inner, 0, piece, EncryptedFrameDescriptor.HEADER_LENGTH, inner.length);
+        return piece;
+    }
+
     /** Returns member 2's side. */
     private SessionKeys exchange(PeerIdentity dialler) {
-        KeyOffer own = KeyOffer.generate(dialler, 1);
+        return exchange(KeyOffer.generate(dialler, 1));
+    }
+
+    private SessionKeys exchange(KeyOffer own) {
         KeyExchange.Response response = exchange.respond(own.bytes(), List.of());
         byte[] offer = new byte[KeyOffer.LENGTH];
         response.bytes().get(1, offer);

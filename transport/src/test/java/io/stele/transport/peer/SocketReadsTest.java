@@ -51,8 +51,9 @@ class SocketReadsTest {
                 reads.beginRun(SocketReads.Scope.NOTIFIED);
                 first.onRead(true);
             }
-            reads.beginRun(reads.takePeriodicScope());
-            assertEquals(!isWatcherRunning, first.mayRead(), "period " + period);
+            boolean hasWaited = period > 10 && random.nextBoolean();
+            reads.beginRun(reads.takePeriodicScope(hasWaited));
+            assertEquals(!isWatcherRunning && !hasWaited, first.mayRead(), "period " + period);
             assertTrue(second.mayRead(), "period " + period);
             first.onRead(true);
             second.onRead(true);

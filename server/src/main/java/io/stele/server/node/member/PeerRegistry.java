@@ -57,7 +57,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private long graceEndNs;
     private long changesSeen;
     private int refusedCount;
-    private boolean authenticatesDatagrams;
+    private boolean encryptsDatagrams;
 
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
     public PeerRegistry(long selfId, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
@@ -66,13 +66,16 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         this.state = state;
         this.seedMembers = seedMembers;
         seedIds = seedMembers.stream().mapToLong(MemberRecord::memberId).toArray();
+        // At any level, because each pair negotiates it. Only streams that had it from their start can do without
+        // the encryption of frames later.
+        link.authenticateDatagrams();
         doWork(nowNs);
     }
 
     public int doWork(long nowNs) {
-        if (!authenticatesDatagrams && state.machine().featureLevel() >= FeatureLevel.AUTHENTICATED_DATAGRAMS) {
-            authenticatesDatagrams = true;
-            link.authenticateDatagrams();
+        if (!encryptsDatagrams && state.machine().featureLevel() >= FeatureLevel.ENCRYPTED_DATAGRAMS) {
+            encryptsDatagrams = true;
+            link.encryptDatagrams();
         }
         MemberTable members = state.machine().members();
         if (isSeen(members)) {

@@ -27,6 +27,11 @@ public abstract class ForwardingPeerLink implements PeerLink {
     }
 
     @Override
+    public void encryptDatagrams() {
+        link.encryptDatagrams();
+    }
+
+    @Override
     public void onAnnounced(long memberId, List<PeerAddress> addresses) {
         link.onAnnounced(memberId, addresses);
     }

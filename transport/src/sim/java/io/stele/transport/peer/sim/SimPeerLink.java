@@ -100,6 +100,13 @@ public final class SimPeerLink implements PeerLink {
     }
 
     @Override
+    public void encryptDatagrams() {
+        if (encryption != null) {
+            encryption.encryptDatagrams();
+        }
+    }
+
+    @Override
     public void addPeer(long memberId, PeerAddress address) {
         gate.addPeer(memberId);
         peers.add(memberId);
