@@ -38,7 +38,7 @@ public record FrontEndConfig(
                 listenHttpUrls,
                 listenMetricsUrls,
                 snapshotFormat,
-                ClientLinkContext.CONNECTIONS_MAX_DEFAULT / 2);
+                ClientLinkContext.CONNECTIONS_MAX_DEFAULT * 3 / 4);
     }
 
     public FrontEndConfig {

@@ -33,7 +33,7 @@ final class FrontEndOptions {
 
     @Option(
             names = "--max-connections-per-address",
-            defaultValue = "5000",
+            defaultValue = "7500",
             paramLabel = "N",
             description = "Maximum number of client connections from one IP address, out of the member's 10000"
                     + " (default: ${DEFAULT-VALUE}).")
