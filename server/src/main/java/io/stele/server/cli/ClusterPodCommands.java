@@ -1,8 +1,7 @@
 package io.stele.server.cli;
 
-import io.stele.server.config.ConfigException;
+import io.stele.server.config.InitialMember;
 import io.stele.server.lifecycle.PodStop;
-import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.Volume;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
@@ -13,15 +12,11 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.stream.IntStream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code stele cluster} commands that run in a member's pod, beside {@code stele cluster start}. */
@@ -179,22 +174,11 @@ final class ClusterPodCommands {
             description = "Restore the member's continuous backup, or a snapshot, into this pod, and add the other pods"
                     + " to the new cluster. Refuses while a quorum may run.")
     static final class Restore implements Callable<Integer> {
-        private static final String OWN_FLAGS = "--?(name|data-dir|wal-dir|set-aside|initial-.*)(=.*)?";
-
         @Mixin
         private NewCluster cluster;
 
-        @Option(
-                names = "--snapshot",
-                paramLabel = "FILE",
-                description = "A Stele or etcd snapshot. Its revision is raised by 1000000000 and marked as compacted,"
-                        + " unless a FLAG is --bump-revision.")
-        private Path snapshot;
-
-        @Parameters(
-                paramLabel = "FLAG",
-                description = "Flags of 'stele backup restore', such as --to-time, or of 'stele snapshot restore'.")
-        private final List<String> more = new ArrayList<>();
+        @Mixin
+        private RestoreSourceOptions source;
 
         @Spec
         private CommandSpec spec;
@@ -202,7 +186,10 @@ final class ClusterPodCommands {
         @Override
         public Integer call() throws IOException {
             PodSettings pod = cluster.place.read();
-            String[] restore = restoreArguments(pod);
+            InitialMember member = pod.surveyor().roster().pods().get(pod.self());
+            String[] restore = source.arguments(
+                            pod.server(), member, pod.volume().staged())
+                    .toArray(String[]::new);
             Closeable lock = pod.volume().lockRequests();
             try (lock) {
                 cluster.check(pod, RecoveryRequest.Kind.RESTORE); // before the long work, and again after it
@@ -224,34 +211,6 @@ final class ClusterPodCommands {
                     }
                 }
             }
-        }
-
-        private String[] restoreArguments(PodSettings pod) {
-            for (String flag : more) {
-                if (flag.matches(OWN_FLAGS) || flag.matches("-h|-V|--help|--version")) {
-                    throw new ConfigException("'stele cluster restore' does not pass on " + flag.split("=", 2)[0]);
-                }
-            }
-            Roster roster = pod.surveyor().roster();
-            List<String> arguments = new ArrayList<>();
-            if (snapshot == null) {
-                arguments.addAll(List.of("backup", "restore"));
-                arguments.addAll(pod.backupFlags(new CommandLine(new BackupRestoreCommand()).getCommandSpec()));
-            } else {
-                arguments.addAll(
-                        List.of("snapshot", "restore", snapshot.toAbsolutePath().toString()));
-                if (more.stream().noneMatch(flag -> flag.matches("--?bump-revision(=.*)?"))) {
-                    arguments.addAll(List.of("--bump-revision=1000000000", "--mark-compacted"));
-                }
-            }
-            arguments.addAll(more);
-            arguments.addAll(List.of(
-                    "--name=" + roster.name(pod.self()),
-                    "--data-dir=" + pod.volume().staged(),
-                    "--initial-advertise-peer-urls=" + roster.url(pod.self()),
-                    "--initial-cluster=" + roster.initialCluster(IntStream.of(pod.self())),
-                    "--initial-cluster-token=" + UUID.randomUUID()));
-            return arguments.toArray(String[]::new);
         }
     }
 }

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * What a {@code stele cluster} command needs from its pod's server flags. They are read as the server reads them, with
@@ -48,18 +47,5 @@ record PodSettings(int self, Volume volume, Surveyor surveyor, ServerConfig conf
         }
         int self = roster.numberOf("--name", config.name());
         return new PodSettings(self, volume, new Surveyor(roster, config.peerTls()), config, server);
-    }
-
-    /** The server's values of the backup flags that another command has too. */
-    List<String> backupFlags(CommandSpec other) {
-        List<String> flags = new ArrayList<>();
-        for (OptionSpec option : server.options()) {
-            String name = option.longestName();
-            Object value = option.getValue();
-            if (name.startsWith("--backup-") && other.findOption(name) != null && value != null) {
-                flags.add(name + "=" + value);
-            }
-        }
-        return flags.stream().filter(flag -> !flag.endsWith("=")).toList();
     }
 }
