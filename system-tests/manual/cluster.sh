@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shares variables with its pages and ../lib/manual.sh
-# Installs the cluster of docs/install.md, and operates it by the pages that build on it. This host is both m1 and the
+# Installs the cluster of docs/install-by-hand.md, and operates it by the pages that build on it. This host is both m1 and the
 # workstation. There is no systemd, so two functions stand for it: they run the unit's command as the unit's user.
 declare -A member=()
 
@@ -53,18 +53,12 @@ run_when_allowed() {
 mkdir -m 755 /run/workstation # the user stele must be able to enter it
 cd /run/workstation || exit
 cp "$home"/deploy/target/stele[-_]*.{deb,tar.gz} .
-mkdir -p /etc/bash_completion.d /etc/systemd/system
+mkdir -p /etc/systemd/system
 
-page docs/install.md
-if apt-get install --simulate --no-download ./*.deb &>/dev/null; then
-    run 'apt-get install'
-    prints 'stele Version' /usr/bin/stele --version
-    dpkg --purge stele >/dev/null # the tarball is the alternative
-    userdel stele
-else
-    omit '^apt-get' "needs Debian and its Java package"
-fi
-run 'stele --version' "stele Version: $("${stele[@]}" --version | sed -n 's/^stele Version: //p')"
+eval "$(manual_page=docs/install.md block sh 'tar xzf')"
+stele --version >/dev/null
+
+page docs/install-by-hand.md
 run 'systemctl enable'
 for i in 2 3; do start_other $i; done
 await_members 1 2 3

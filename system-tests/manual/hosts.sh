@@ -1,0 +1,61 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # shares variables with its pages and ../lib/manual.sh
+# Sets up the cluster of docs/install.md, and operates it by docs/hosts.md. This host is m1. The others share its
+# installation, and have their own configuration, data and service. ../lib/systemctl stands in for systemd.
+
+# as_host NAME COMMAND...
+as_host() {
+    mkdir -p "/run/$1"/{etc,data,run/systemd/system}
+    ln -s "$work/$1.log" "/run/$1/run/stele.log"
+    # shellcheck disable=SC2016 # the inner shell expands them
+    ip netns exec "$1" unshare --mount --uts bash -ec 'hostname "$0"; mount -t tmpfs shm /dev/shm
+        mount --bind "/run/$0/etc" /etc/stele; mount --bind "/run/$0/data" /var/lib/stele; mount --bind "/run/$0/run" /run
+        cd /; "$@"' "$@"
+}
+
+lose() { touch "/run/$1/run/stele.stop" && flock "/run/$1/run/stele.lock" true; }
+has_new_ca() { openssl verify -CAfile new-ca.crt /etc/stele/host/{member,admin}.crt; }
+
+unset SUDO_USER
+export HOME=$work/home STELE_ELECTION_TIMEOUT=2000
+cp "$home"/deploy/target/stele[-_]*.{deb,tar.gz} .
+mkdir -p /etc/bash_completion.d /etc/systemd/system /run/systemd/system
+install "$lib/systemctl" /usr/bin/systemctl
+ln -s "$work/m1.log" /run/stele.log
+
+page docs/install.md
+if apt-get install --simulate --no-download ./*.deb &>/dev/null; then
+    run 'apt-get install'
+    prints 'stele Version' /usr/bin/stele --version
+    dpkg --purge stele >/dev/null # the tarball is the alternative
+    userdel stele
+else
+    omit '^apt-get' "needs Debian and its Java package"
+fi
+run 'stele --version' "stele Version: $("${stele[@]}" --version | sed -n 's/^stele Version: //p')"
+instead 'stele init' 'unshare --uts sh -c "hostname m1 && stele init"'
+run 'stele init'
+{ read -r token && read -r second_token; } < <(grep -o 'stele1_.*' "$output")
+instead 'stele join' 'as_host m2 stele join'
+run 'stele join'
+as_host m3 stele join "$second_token" >"$output"
+run 'endpoint status' true
+
+page docs/hosts.md
+instead 'pkcs12 -export' 'pkcs12 -export -passout pass:secret' # it would ask on the terminal
+run 'put app/colour' OK
+if STELECTL_CONTEXT=alice/context stelectl get greeting &>"$output"; then fail "alice may read any key"; fi
+printed 'permission denied'
+run 'stele token' '^stele join stele1_'
+run 'stele replace' '^stele join stele1_'
+stelectl snapshot save backup.db &>"$output"
+stelectl put app/colour red >"$output"
+lose m2
+lose m3
+run 'stele recover' 'Member m1 serves'
+prints '^red$' stelectl get app/colour
+run 'stele restore' 'Member m1 serves'
+STELECTL_CONTEXT=alice/context prints '^blue$' stelectl get app/colour
+run 'new-ca.key /etc'
+eventually "the certificates are from the new CA" has_new_ca
+run_rest
+prints '^hello$' stelectl get greeting
