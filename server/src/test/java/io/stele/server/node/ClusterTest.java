@@ -166,6 +166,7 @@ final class ClusterTest {
 
             late.killAndStart();
             assertEquals("1", late.getNow("new", false));
+            cluster.untilCaughtUp(late, leader); // the leader raises the feature level meanwhile
             checkSame(leader, late);
         }
     }
