@@ -48,9 +48,9 @@ public final class LeadershipLog {
 
     /** Call before Raft steps the message. */
     public void onMessage(Message message, long nowNs) {
-if (raft.transferTarget() != 0 && hasEvidence(nowNs)) {
-evidenceNs = nowNs; // on slow disks a transfer takes many election timeouts
-}
+        if (raft.transferTarget() != 0 && hasEvidence(nowNs)) {
+            evidenceNs = nowNs; // on slow disks a transfer takes many election timeouts
+        }
         if (message.type() == MessageType.CAMPAIGN_NOW || (message.type() == MessageType.VOTE && message.flag())) {
             note(
                     raft.isLeader() ? "leadership transfer requested by a client" : "leadership transfer by the leader",

@@ -32,6 +32,7 @@ import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -55,6 +56,9 @@ final class ForwardedRequests {
     /** The limit on requests in flight to the leader. Keep-alives may exceed it by as many again. */
     static final int IN_FLIGHT_MAX = 16 * 1024;
 
+    /** A silent leader may return until a new term begins. etcd's followers do not notice a shorter pause. */
+    private static final long RETURN_NS_MAX = TimeUnit.SECONDS.toNanos(1);
+
     private static final int LENGTH_LENGTH = Integer.BYTES;
     private static final int REQUEST_BLOCK_LENGTH_MIN = ForwardedRequestDecoder.bootIdEncodingOffset() + Long.BYTES;
 
@@ -75,6 +79,10 @@ final class ForwardedRequests {
         private long leaderId;
         private long term;
         private int nextPiece;
+
+        /** When its leader was last heard, once this member no longer follows it. */
+        private long leaderContactNs;
+
         private boolean hasLeaderStopped;
 
         /** Keeps what the outline of a long reply would need. */
@@ -189,6 +197,7 @@ final class ForwardedRequests {
         added.envelope = isRepeatable(envelope) ? envelope.retain() : envelope.keepHead();
         added.deadlineNs = nowNs + Envelope.TIMEOUT_NS;
         added.leaderId = leaderId;
+        added.leaderContactNs = nowNs;
         added.term = raft.term();
         added.history = delayed.holdHistory();
 
@@ -228,10 +237,10 @@ final class ForwardedRequests {
 
     private void followLeader(long nowNs) {
         if (raft.leaderId() != seenLeaderId || raft.term() != seenTerm) {
-            long giveUpNs = leaderContactNs + raft.replyTimeoutTicks(seenLeaderId) * config.tickNs();
+
             for (Waiting request : inOrder) {
-                if (request.leaderId == seenLeaderId && request.term == seenTerm && request.deadlineNs - giveUpNs > 0) {
-                    request.deadlineNs = giveUpNs;
+                if (request.leaderId == seenLeaderId && request.term == seenTerm) {
+                    request.leaderContactNs = leaderContactNs;
                 }
             }
             seenLeaderId = raft.leaderId();
@@ -239,6 +248,12 @@ final class ForwardedRequests {
             firstLedTerm = raft.isLeader() ? Math.min(firstLedTerm, seenTerm) : firstLedTerm;
         }
         leaderContactNs = nowNs - raft.leaderSilentTicks() * config.tickNs();
+    }
+
+    private boolean isLeaderGone(Waiting request, long nowNs) {
+        long timeoutNs = raft.replyTimeoutTicks(request.leaderId) * config.tickNs();
+        long silenceNsMax = request.term == raft.term() ? Math.max(timeoutNs, RETURN_NS_MAX) : timeoutNs;
+        return request.hasLeaderStopped || nowNs - request.leaderContactNs >= silenceNsMax;
     }
 
     /** These are the requests that need the leader but not the log. */
@@ -262,7 +277,7 @@ final class ForwardedRequests {
             Waiting oldest = inOrder.peek();
             boolean leaderChanged = oldest.leaderId != raft.leaderId() || oldest.term != raft.term();
             boolean answered = !waiting.containsKey(oldest.requestId);
-            if (!answered && !(leaderChanged && oldest.hasLeaderStopped) && nowNs - oldest.deadlineNs < 0) {
+            if (!answered && !(leaderChanged && isLeaderGone(oldest, nowNs)) && nowNs - oldest.deadlineNs < 0) {
                 break;
             }
             inOrder.poll();

@@ -420,10 +420,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return proposals.quota();
     }
 
-    public int pendingProposalCount() {
-        return pending.count();
-    }
-
     /**
      * Whether this former leader follows its successor, and has not yet answered or returned all requests that it
      * accepted.

@@ -53,6 +53,20 @@ final class ForwardedRequestsTest {
         checkEachWriteIsOneRevision(late);
     }
 
+    @Test
+    void shouldKeepWaitingForALeaderThatReturnsInTheSameTerm() {
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            assertEquals("ok", follower.putNow("key", "1"));
+            cluster.beside(leader, follower).kill();
+            leader.pausedUntilNs = cluster.nowNs + 500_000_000L;
+            follower.put(1, "key", "2");
+            cluster.until("the leader is missed", () -> follower.node.raft().leaderId() == 0);
+            assertEquals("ok", follower.answer());
+        }
+    }
+
     private static void checkEachWriteIsOneRevision(SimPeerFaults networkFaults) {
         try (SimCluster cluster = new SimCluster(3, networkFaults)) {
             Member leader = cluster.leader();
