@@ -314,7 +314,6 @@ public final class NettyClientLink implements ClientLink, LocalLink {
      * @return a task that stops watching; run it before closing the socket
      */
     public Runnable watch(DatagramChannel channel, Runnable onReadable) {
-        threads.drivenSelect().allowSkipping();
         return SocketWatch.begin((IoEventLoop) loops[0].eventLoop(), channel, onReadable);
     }
 

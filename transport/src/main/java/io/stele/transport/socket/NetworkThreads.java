@@ -1,6 +1,7 @@
 package io.stele.transport.socket;
 
 import io.netty.channel.Channel;
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -38,7 +39,6 @@ public final class NetworkThreads implements AutoCloseable {
     private final boolean isEpoll;
     private final List<SelectStrategy> strategies = new ArrayList<>();
     private final EventLoopGroup group;
-    private final DrivenSelect drivenSelect = new DrivenSelect(System::nanoTime);
 
     /** {@code strategy} is called once per thread, and its result decides when that thread sleeps. */
     public NetworkThreads(String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy) {
@@ -76,12 +76,7 @@ public final class NetworkThreads implements AutoCloseable {
 
     /** An event loop without a thread, which its owner runs. */
     public ManualIoEventLoop drivenLoop() {
-        return new ManualIoEventLoop(null, handlers(() -> drivenSelect));
-    }
-
-    /** The strategy of the one driven loop. */
-    public DrivenSelect drivenSelect() {
-        return drivenSelect;
+        return new ManualIoEventLoop(null, handlers(DefaultSelectStrategyFactory.INSTANCE));
     }
 
     /** Starts the threads now, so that a lack of threads fails the start and not a client. */
