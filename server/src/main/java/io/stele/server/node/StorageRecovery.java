@@ -125,17 +125,14 @@ final class StorageRecovery implements AutoCloseable {
         return new Recovered(identity, metadata, wal, exchange, state, space, seedMembers, appliedIndex());
     }
 
-    /** A directory without a history draws an origin. A sole voter needs no other member's agreement. */
+    /** A new directory draws an origin. A sole voter needs no other member's agreement. */
     private ClusterOrigin origin() {
         ClusterOrigin stored = metadata.origin();
         if (context.featureLevel < FeatureLevel.CLUSTER_ORIGIN) {
             return stored.with(ClusterOrigin.Status.LEGACY); // what an older release leaves, for the simulator
         }
-        boolean hasHistory = wal.lastIndex() > 0 || metadata.isFenced() || metadata.hasVoteFloor();
-        boolean isUndrawn =
-                stored.equals(ClusterOrigin.UNDRAWN) || (stored.equals(ClusterOrigin.LEGACY) && !hasHistory);
         boolean isAlone = !hasOthers() && !config.cluster().existing();
-        return isUndrawn
+        return stored.equals(ClusterOrigin.UNDRAWN)
                 ? drawOrigin(isAlone ? ClusterOrigin.Status.SETTLED : ClusterOrigin.Status.PROVISIONAL)
                 : stored;
     }

@@ -63,6 +63,30 @@ final class ClusterOriginTest {
         assertEquals("none", survivor.getNow("new0", false));
     }
 
+    /** An upgrade starts two members without their disks. One then gets its disk back, and perhaps its old release. */
+    @ParameterizedTest
+    @ValueSource(ints = {OLD, NEW})
+    void shouldRefuseTheRealDiskOfAMemberThatRanWithoutIt(int level) {
+        start(member -> member.featureLevel = OLD);
+        Member remounted = cluster.members.get(0);
+        Member empty = cluster.members.get(1);
+        cluster.members.forEach(Member::kill);
+        SimDisk real = remounted.disk.copy();
+        for (Member member : List.of(remounted, empty)) {
+            replaceDisk(member, new SimDisk());
+            member.featureLevel = NEW;
+            member.start();
+        }
+        assertEquals("ok", cluster.leader().putNow("new", "v"));
+        remounted.kill();
+        replaceDisk(remounted, real);
+        remounted.featureLevel = level;
+        remounted.start();
+        cluster.rounds(5000);
+        assertFalse(origin(empty).matches(origin(remounted)));
+        assertEquals(0, remounted.node.raft().leaderId());
+    }
+
     @Test
     void shouldDrawANewOriginForAForcedCluster() {
         start(member -> {});
@@ -111,11 +135,7 @@ final class ClusterOriginTest {
         assertEquals("ok", survivor.putNow("lost", "v"));
         cluster.members.forEach(Member::stop);
         for (int i = 0; i < images.size(); i++) {
-            SimDisk disk = reverted.get(i).disk;
-            disk.names().forEach(disk::lose);
-            for (String name : images.get(i).names()) {
-                disk.replace(name, images.get(i).bytes(name));
-            }
+            replaceDisk(reverted.get(i), images.get(i));
             reverted.get(i).start();
         }
         assertEquals("ok", cluster.leader().putNow("old", "changed"));
@@ -130,6 +150,11 @@ final class ClusterOriginTest {
             SnapshotRestore restore = new SnapshotRestore(snapshot, ClusterConfig.alone("m", "t"), "m", 0, false);
             assertEquals(2, restore.into(directory.resolve("restored")).keyCount());
         }
+    }
+
+    private static void replaceDisk(Member member, SimDisk image) {
+        member.disk.names().forEach(member.disk::lose);
+        image.names().forEach(name -> member.disk.replace(name, image.bytes(name)));
     }
 
     private void start(Consumer<Member> setUp) {

@@ -39,7 +39,7 @@ final class IdentitySimulation implements SimPeerFaults {
     private final SplittableRandom random;
     private final List<Host> hosts = new ArrayList<>();
 
-    /** The disks whose place a clone has taken. */
+    /** The disks that will return: a clone has taken their place, or they were not mounted. */
     private final Map<Host, SimDisk> originals = new LinkedHashMap<>();
 
     /** Acknowledged keys of which the operator has not destroyed every copy. */
@@ -108,9 +108,10 @@ final class IdentitySimulation implements SimPeerFaults {
         hosts.stream().filter(host -> random.nextInt(4) > 0).forEach(this::stop);
         List<Host> changed =
                 hosts.stream().filter(host -> random.nextInt(5) < 3).toList();
+        boolean isUnmounted = random.nextInt(3) == 0;
         for (Host host : changed) {
             stop(host);
-            if (clones.containsKey(host)) {
+            if (clones.containsKey(host) || isUnmounted) {
                 originals.put(host, host.disk);
             }
             host.disk = clones.getOrDefault(host, new SimDisk());
@@ -125,13 +126,11 @@ final class IdentitySimulation implements SimPeerFaults {
         }
         meet();
         check();
-        if (!originals.isEmpty()) {
-            originals.forEach((host, disk) -> {
-                stop(host);
-                host.disk = disk;
-            });
-            originals.clear();
-            events.add("the originals return");
+        while (!originals.isEmpty()) {
+            Host host = originals.keySet().iterator().next();
+            stop(host);
+            host.disk = originals.remove(host);
+            events.add("the original of " + host.name + " returns");
             expected.retainAll(recoverableKeys());
             meet();
             check();

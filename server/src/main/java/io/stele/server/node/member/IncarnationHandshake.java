@@ -58,7 +58,7 @@ public final class IncarnationHandshake {
     private static final int BLOCK_LENGTH_WITH_VOTERS = IntroductionDecoder.offeredLevelEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_LEVELS = IntroductionDecoder.originIdEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_ORIGIN =
-            IntroductionDecoder.leadsEncodingOffset() + IntroductionDecoder.leadsEncodingLength();
+            IntroductionDecoder.hasHistoryEncodingOffset() + IntroductionDecoder.hasHistoryEncodingLength();
 
     private final NodeConfig config;
     private final MemberMetadata metadata;
@@ -165,6 +165,10 @@ public final class IncarnationHandshake {
 
     /** The number also rises while the process runs, so that a restored VM image is detected too. */
     private void advanceIncarnation(long nowNs) {
+        if (isComplete && knownIds().length > 1 && origins.needsTag() && !metadata.hasStaged()) {
+            nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
+            metadata.stageTaggedIncarnation();
+        }
         if (isComplete && nowNs - nextIncarnationNs >= 0 && knownIds().length > 1) {
             nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
             metadata.stageNextIncarnation();
@@ -222,11 +226,12 @@ public final class IncarnationHandshake {
     }
 
     private void sendHandshake(long memberId, boolean asks) {
+        boolean tellsKnown = origins.mayTellIncarnation(memberId);
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .incarnation(metadata.incarnation())
                 .bootId(config.bootId())
-                .knownIncarnation(metadata.peerIncarnation(memberId))
-                .knownBootId(metadata.peerBootId(memberId))
+                .knownIncarnation(tellsKnown ? metadata.peerIncarnation(memberId) : 0)
+                .knownBootId(tellsKnown ? metadata.peerBootId(memberId) : 0)
                 .term(raft.term())
                 .asks((byte) (asks ? 1 : 0))
                 .appliedIndex(state.machine().appliedIndex())
@@ -238,7 +243,8 @@ public final class IncarnationHandshake {
                 .release(Version.NUMBER)
                 .originId(metadata.origin().id())
                 .originStatus((short) metadata.origin().status().code())
-                .leads((byte) (raft.isLeader() ? 1 : 0));
+                .leads((byte) (raft.isLeader() ? 1 : 0))
+                .hasHistory((byte) (origins.hasHistory() ? 1 : 0));
         int blockLength = knowsOrigins() ? IntroductionEncoder.BLOCK_LENGTH : BLOCK_LENGTH_WITH_LEVELS;
         headerEncoder.blockLength(blockLength);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + blockLength;
@@ -285,12 +291,17 @@ public final class IncarnationHandshake {
             boolean isBlank = header.blockLength() >= BLOCK_LENGTH_WITH_STATE
                     && introduction.appliedIndex() == 0
                     && introduction.incarnation() < Superblock.FIRST_VOTING_INCARNATION;
-            return new OriginCheck.Report(bootId, ClusterOrigin.LEGACY, 0, isBlank);
+            return new OriginCheck.Report(bootId, ClusterOrigin.LEGACY, 0, isBlank, introduction.incarnation());
         }
         try {
             ClusterOrigin origin =
                     new ClusterOrigin(introduction.originId(), ClusterOrigin.Status.of(introduction.originStatus()));
-            return new OriginCheck.Report(bootId, origin, introduction.leads() == 1 ? introduction.term() : 0, false);
+            return new OriginCheck.Report(
+                    bootId,
+                    origin,
+                    introduction.leads() == 1 ? introduction.term() : 0,
+                    introduction.hasHistory() == 0,
+                    0);
         } catch (IllegalArgumentException e) {
             throw new MalformedMessageException(e.getMessage());
         }

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>A release without origins cannot store one. A cluster in which it has taken part has the legacy origin, which no
- * bootstrap, restore or forced cluster of a later release has.
+ * bootstrap, restore or forced cluster of a later release has. A settled member goes over to it only on proof that the
+ * older release is empty or has this cluster's data. Having met a member of that name is no proof.
  */
 public final class OriginCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OriginCheck.class);
@@ -43,9 +44,10 @@ public final class OriginCheck {
      * What a peer's handshake says.
      *
      * @param leaderTerm the term in which the peer leads; 0 if it does not
-     * @param isBlank whether it runs a release without origins, and shows no sign of a history
+     * @param isBlank whether it is known to have no history
+     * @param olderReleaseIncarnation its incarnation number if it runs a release without origins; else 0
      */
-    record Report(long bootId, ClusterOrigin origin, long leaderTerm, boolean isBlank) {}
+    record Report(long bootId, ClusterOrigin origin, long leaderTerm, boolean isBlank, long olderReleaseIncarnation) {}
 
     private record Refusal(long heardNs, long loggedNs) {}
 
@@ -137,16 +139,16 @@ public final class OriginCheck {
     /** Returns false if the rest of the handshake must be ignored. */
     boolean onReport(long memberId, Report report, long nowNs) {
         Report before = reports.get(memberId);
-        boolean isOvertaken =
-                before != null && before.bootId() == report.bootId() && stage(before.origin()) > stage(report.origin());
+        boolean isOvertaken = before != null
+                && before.bootId() == report.bootId()
+                && report.origin().isProvisional()
+                && !before.origin().isProvisional();
         if (isOvertaken) {
             return false;
         }
         reports.put(memberId, report);
-        if (hasLegacyMember(memberId, report)) {
-            change(metadata.origin().with(Status.LEGACY));
-        }
-        if (isForeign(report.origin()) && !report.isBlank()) {
+        change(originBeside(report));
+        if (isForeign(report.origin()) && !(report.origin().isLegacy() && report.isBlank())) {
             refuse(memberId, report.origin(), nowNs);
             return false;
         }
@@ -154,25 +156,41 @@ public final class OriginCheck {
         return true;
     }
 
-    /** The status of a running member changes only in this order. */
-    private static int stage(ClusterOrigin origin) {
-        return switch (origin.status()) {
-            case PROVISIONAL -> 0;
-            case SETTLED -> 1;
-            case LEGACY -> 2;
-        };
+    /** This member's origin, once a peer's report has shown whether an older release takes part in the cluster. */
+    private ClusterOrigin originBeside(Report report) {
+        ClusterOrigin own = metadata.origin();
+        ClusterOrigin other = report.origin();
+        if (own.isLegacy()) {
+            return isForeign(other) && !hasHistory() ? other : own;
+        }
+        boolean takesPart = own.isProvisional()
+                ? report.isBlank()
+                : report.olderReleaseIncarnation() > 0
+                        && (report.isBlank() || own.isTagOf(report.olderReleaseIncarnation()));
+        return other.isLegacy() && (own.matches(other) || (takesPart && allowsOlderReleases()))
+                ? own.with(Status.LEGACY)
+                : own;
     }
 
-    /**
-     * Whether the report shows that an older release has joined this cluster, or that a member was rolled back to one.
-     */
-    private boolean hasLegacyMember(long memberId, Report report) {
-        if (metadata.origin().status() != Status.SETTLED || !report.origin().isLegacy()) {
-            return false;
-        }
-        return metadata.origin().matches(report.origin())
-                || (metadata.featureLevel() < FeatureLevel.CLUSTER_ORIGIN
-                        && (report.isBlank() || metadata.peerIncarnation(memberId) > 0));
+    private boolean allowsOlderReleases() {
+        return metadata.featureLevel() < FeatureLevel.CLUSTER_ORIGIN;
+    }
+
+    /** Whether this member has, or has lost, log entries. */
+    boolean hasHistory() {
+        return raft.lastIndex() > 0 || metadata.isFenced() || metadata.hasVoteFloor();
+    }
+
+    /** Whether this member could be rolled back to an older release, and its peers would then not recognize it. */
+    boolean needsTag() {
+        return metadata.origin().status() == Status.SETTLED
+                && allowsOlderReleases()
+                && !metadata.origin().isTagOf(metadata.incarnation());
+    }
+
+    /** An older release of another cluster would continue from the number that it is told, and so take the tag. */
+    boolean mayTellIncarnation(long memberId) {
+        return isAdmitted(memberId) || metadata.origin().status() != Status.SETTLED || !allowsOlderReleases();
     }
 
     private boolean isForeign(ClusterOrigin other) {

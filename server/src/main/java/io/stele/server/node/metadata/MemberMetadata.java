@@ -168,6 +168,11 @@ public final class MemberMetadata implements AutoCloseable {
         superblock.noteIncarnation(incarnation() + 1);
     }
 
+    /** Stages the next incarnation that has the {@linkplain ClusterOrigin#isTagOf tag} of the origin. */
+    public void stageTaggedIncarnation() {
+        superblock.noteIncarnation(origin().taggedAfter(incarnation()));
+    }
+
     /** The highest incarnation seen of a peer; 0 if none. */
     public long peerIncarnation(long peerId) {
         return superblock.peerIncarnation(peerId);
