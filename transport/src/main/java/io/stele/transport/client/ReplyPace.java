@@ -24,6 +24,11 @@ public final class ReplyPace {
 
     private volatile int frameLength = ANY_LENGTH;
 
+    /** For a client that needs whole frames. */
+    public ReplyPace(boolean wantsLengths) {
+        this(wantsLengths, false);
+    }
+
     /** {@code takesCutFrames}: see {@link io.stele.transport.CutFrameDescriptor}. */
     public ReplyPace(boolean wantsLengths, boolean takesCutFrames) {
         this.takesCutFrames = takesCutFrames;
