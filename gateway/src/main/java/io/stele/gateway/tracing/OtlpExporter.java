@@ -14,11 +14,16 @@ import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporterBuilder;
 import io.opentelemetry.sdk.common.export.MemoryMode;
 import io.stele.transport.HostAndPort;
+import io.stele.transport.tls.Pem;
 import io.stele.transport.tracing.RequestSpan;
 import io.stele.transport.tracing.TraceExporter;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +87,12 @@ final class OtlpExporter implements TraceExporter {
                 tls.trustManager(new File(trusted));
             }
             if (!certificate.isEmpty()) {
-                tls.keyManager(new File(certificate), new File(key));
+                // gRPC reads only PKCS #8, which cfssl, kubeadm and cert-manager do not write by default.
+                String pkcs8 =
+                        Pem.text("PRIVATE KEY", Pem.privateKey(Path.of(key)).getEncoded());
+                tls.keyManager(
+                        new ByteArrayInputStream(Files.readAllBytes(Path.of(certificate))),
+                        new ByteArrayInputStream(pkcs8.getBytes(StandardCharsets.US_ASCII)));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read a certificate or key file that OTEL_EXPORTER_OTLP_* names", e);
