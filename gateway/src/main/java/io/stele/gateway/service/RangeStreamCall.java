@@ -88,10 +88,9 @@ final class RangeStreamCall implements ReplyHandler {
                 .nested(ByteBufAllocator.DEFAULT, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER);
     }
 
-    /** A line of JSON is printed whole, because it is one HTTP chunk. */
     @Override
     public boolean takesCutFrames() {
-        return !sink.isJson();
+        return true;
     }
 
     @Override
