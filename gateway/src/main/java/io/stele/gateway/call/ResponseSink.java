@@ -11,6 +11,9 @@ import io.stele.transport.client.Caller;
  * {@link #end}, {@link #fail} or the client's cancellation.
  */
 public interface ResponseSink<R> {
+    /** The {@link #credit} of a ready client whose window is not known. */
+    int ASSUMED_CREDIT = 16 * 1024;
+
     /** Sends one message. A unary call sends exactly one. */
     void send(R message);
 
@@ -47,7 +50,7 @@ public interface ResponseSink<R> {
      * {@link #onReady} then reports when they have left.
      */
     default int credit() {
-        return isReady() ? Integer.MAX_VALUE : 0;
+        return isReady() ? ASSUMED_CREDIT : 0;
     }
 
     void onReady(Runnable task);

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.PromiseNotifier;
+import io.stele.gateway.port.UnreadResponses;
 import java.nio.channels.ClosedChannelException;
 import java.util.function.Consumer;
 
@@ -32,14 +33,12 @@ final class HttpStream extends ChannelOutboundHandlerAdapter {
     /** With this much unsent, a streaming response waits. */
     private static final int UNSENT_BYTES_MAX = 32 * 1024;
 
-    /** Up to this much of an unsent response is charged to the connection. Longer ones have their own budget. */
-    private static final int CHARGED_LENGTH_MAX = 256 * 1024;
-
     private final GrpcConnection connection;
     private final Http2Stream stream;
     private final StreamChannel channel;
     private final HttpRequest request;
-    private long unsentBytes;
+    private final UnreadResponses.Reservation unsent;
+    private int unsentBytes;
     private boolean hasResponded;
     private boolean hasEnded;
 
@@ -47,6 +46,7 @@ final class HttpStream extends ChannelOutboundHandlerAdapter {
         this.connection = connection;
         this.stream = stream;
         this.request = request;
+        unsent = connection.budgets().unread().open();
         channel = new StreamChannel(connection.channel());
     }
 
@@ -110,16 +110,23 @@ final class HttpStream extends ChannelOutboundHandlerAdapter {
 
     private ChannelFuture writeData(ByteBuf bytes) {
         int length = bytes.readableBytes();
-        int charge = Math.min(length, CHARGED_LENGTH_MAX);
         unsentBytes += length;
         channel.writable(unsentBytes < UNSENT_BYTES_MAX);
         ChannelFuture written = connection.writeData(stream, bytes, hasEnded);
-        connection.budgets().headers().hold(charge);
+        chargeUnsent();
         return written.addListener(done -> {
-            connection.budgets().headers().release(charge);
             unsentBytes -= length;
+            chargeUnsent();
             channel.writable(unsentBytes < UNSENT_BYTES_MAX);
         });
+    }
+
+    private void chargeUnsent() {
+        if (unsentBytes == 0) {
+            unsent.end();
+        } else {
+            unsent.resize(unsentBytes);
+        }
     }
 
     /** The connection flushes by itself. */

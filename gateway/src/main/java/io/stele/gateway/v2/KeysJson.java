@@ -102,6 +102,7 @@ final class KeysJson {
     String take() {
         String text = out.toString();
         out.setLength(0);
+        out.trimToSize(); // no budget counts the heap that a paused reader would keep here
         return text;
     }
 

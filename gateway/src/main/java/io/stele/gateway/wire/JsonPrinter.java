@@ -114,6 +114,7 @@ public final class JsonPrinter implements AutoCloseable {
         }
         byte[] text = out.toString().getBytes(UTF_8);
         out.setLength(0);
+        out.trimToSize(); // no budget counts the heap that a paused reader would keep here
         return ByteBufAllocator.DEFAULT.directBuffer(text.length).writeBytes(text);
     }
 
