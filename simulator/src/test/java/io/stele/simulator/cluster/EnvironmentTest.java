@@ -24,6 +24,18 @@ class EnvironmentTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"300,0", "1000,100", "3000,0", "3000,400"})
+    void shouldBootstrapWhileAllMembersAreSlow(long syncMs, long roundTripMs) {
+        Environment slow = new Environment(syncMs * MS_NS, Environment.ALL, roundTripMs * MS_NS, Environment.ALL);
+        Seeds.onQuietClusters(3, world -> {
+            world.environment = slow;
+            Seeds.bootAll(world, 2 * ProgressCheck.STEPS * (slow.syncNs() + slow.roundTripNs()));
+            new ProgressCheck(world, slow).run();
+            return true;
+        });
+    }
+
     @Test
     @Tag("slow")
     void shouldViolateNothingInDrawnEnvironments() {
