@@ -13,7 +13,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param enabled Whether Spring Cloud finds and registers services in Stele.
  * @param prefix Prefix of the keys, each of which is PREFIX + SERVICE/INSTANCE.
  * @param register Whether this application registers itself.
- * @param followReadiness Whether this application is registered only while its readiness state accepts traffic.
+ * @param followReadiness Whether this application is deregistered when its readiness state changes to refuse traffic.
+ * @param awaitReadiness Whether it waits with its registration until it is first ready, after its runners.
  * @param serviceName Name of this application's service. By default, spring.application.name.
  * @param instanceId Name of this instance, unique within the service. By default, HOST:PORT.
  * @param host Host at which other applications reach this one. By default, server.address or the machine's address.
@@ -28,6 +29,7 @@ record DiscoveryProperties(
         @DefaultValue("services/") String prefix,
         @DefaultValue("true") boolean register,
         @DefaultValue("true") boolean followReadiness,
+        @DefaultValue("false") boolean awaitReadiness,
         String serviceName,
         String instanceId,
         String host,

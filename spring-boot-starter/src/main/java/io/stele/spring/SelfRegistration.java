@@ -70,15 +70,16 @@ final class SelfRegistration
         this.registry = registry;
         this.properties = properties;
         this.instance = instance;
-        // Only a SpringApplication, which adds this bean, announces that it has become ready.
-        isReady = !properties.followReadiness() || !context.containsBean("springApplicationArguments");
+        // An application whose runner never returns serves requests, but never announces that it is ready.
+        isReady = !properties.awaitReadiness();
     }
 
     @Override
     public synchronized void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
         boolean isOfChild = event.getSource() instanceof ApplicationContext source && !source.equals(context);
-        if (properties.followReadiness() && !isOfChild) {
-            isReady = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+        boolean isAccepting = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+        if ((isAccepting || properties.followReadiness()) && !isOfChild) {
+            isReady = isAccepting;
             if (isRunning) {
                 registry.onReadiness(instance, isReady);
             }
@@ -104,7 +105,7 @@ final class SelfRegistration
         }
         LOG.info("registering " + InstanceUrl.format(instance) + " as " + properties.prefix() + instance.getServiceId()
                 + "/" + instance.getInstanceId()
-                + (properties.followReadiness() ? ", while it is ready for traffic" : ""));
+                + (properties.awaitReadiness() ? ", once it is ready for traffic" : ""));
         context.publishEvent(new InstanceRegisteredEvent<>(this, instance));
     }
 

@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -44,6 +46,14 @@ import org.springframework.web.reactive.function.server.ServerResponse;
 final class DiscoveryTest {
     @EnableAutoConfiguration
     static final class App {
+        @Bean
+        @ConditionalOnProperty("registered-in-runner")
+        ApplicationRunner runner(Environment environment, InstanceRegistry registry, Registration self) {
+            return arguments -> assertEquals(
+                    environment.getProperty("registered-in-runner", "").equals("yes"),
+                    !registry.getStatus(self).equals("OUT_OF_SERVICE"));
+        }
+
         @Bean
         RouterFunction<ServerResponse> routes(Environment environment) {
             return RouterFunctions.route()
@@ -176,6 +186,19 @@ final class DiscoveryTest {
             AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
             AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
             assertEquals("OUT_OF_SERVICE", registry.getStatus(instance));
+        }
+    }
+
+    @Test
+    void shouldWaitForItsRunnersOnlyIfAsked(EmbeddedStele stele, SteleClient client) throws Exception {
+        String on = "stele.discovery.enabled=true";
+        String port = "stele.discovery.port=80";
+        run(stele, on, port, "registered-in-runner=yes").close();
+        try (var app = run(stele, on, port, "registered-in-runner=no", "stele.discovery.await-readiness=true")) {
+            Registration self = app.getBean(Registration.class);
+            await(() -> client.blocking()
+                    .value("services/" + self.getServiceId() + "/" + self.getInstanceId())
+                    .isPresent());
         }
     }
 
