@@ -13,6 +13,9 @@ import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthenticateRequest;
 import io.stele.transport.ApiError;
 import io.stele.transport.tls.Pem;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -81,10 +84,22 @@ public record Access(
         }
     }
 
-    private NettyChannelBuilder transport(String endpoint) {
+    private static NettyChannelBuilder address(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
+        String host = endpoint.substring(0, colon);
+        int port = Integer.parseInt(endpoint.substring(colon + 1));
+        if (host.contains(":") || URI.create("//" + endpoint).getHost() != null) {
+            return NettyChannelBuilder.forAddress(host, port);
+        }
+        try { // grpc-java refuses host names that java.net.URI refuses, such as with an underscore
+            return NettyChannelBuilder.forAddress(InetAddress.getByName(host).getHostAddress(), port);
+        } catch (UnknownHostException e) {
+            throw new BenchException("cannot resolve " + endpoint + ": " + e.getMessage(), e);
+        }
+    }
+
+    private NettyChannelBuilder transport(String endpoint) {
+        NettyChannelBuilder builder = address(endpoint);
         if (!usesTls) {
             return builder.usePlaintext();
         }
