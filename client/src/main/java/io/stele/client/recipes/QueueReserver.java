@@ -105,6 +105,7 @@ final class QueueReserver {
     private final class Search implements Creation {
         private final Attempt attempt;
         private final Head first;
+        private final CompletableFuture<Created> found = new CompletableFuture<>();
         private PutOptions onLease;
         private Bytes ticket;
         private volatile KeyValue item;
@@ -118,7 +119,19 @@ final class QueueReserver {
         public CompletableFuture<Created> create(long leaseId) {
             onLease = PutOptions.DEFAULT.withLease(leaseId);
             ticket = WaitQueue.keyOf(keys.tickets, leaseId);
-            return decide(first);
+            follow(decide(first));
+            return found;
+        }
+
+        /** Looks again after a step without a result. Nested stages would pile up while the queue is empty. */
+        private void follow(CompletableFuture<Created> step) {
+            var unused = step.whenComplete((created, failure) -> {
+                if (created == null && failure == null) {
+                    follow(step.thenCompose(none -> look()));
+                } else {
+                    Failures.settle(found, created, failure);
+                }
+            });
         }
 
         private CompletableFuture<Created> look() {
@@ -136,7 +149,7 @@ final class QueueReserver {
                                 free.get(0),
                                 List.of(QueueKeys.isAbsent(keys.tickets).withPrefix()),
                                 Op.delete(ticket))
-                        : client.kv().put(ticket, Bytes.EMPTY, onLease).thenCompose(put -> look());
+                        : client.kv().put(ticket, Bytes.EMPTY, onLease).thenApply(put -> null);
             }
             if (rank > 0 && isStalled(head)) {
                 return take(free.get(0), List.of(), Op.delete(keys.tickets, DeleteOptions.DEFAULT.withPrefix()));
@@ -145,7 +158,7 @@ final class QueueReserver {
                 return take(free.get(rank), List.of(), Op.delete(ticket));
             }
             if (free.isEmpty()) {
-                return attempt.await(() -> change(head, rank)).thenCompose(woken -> look());
+                return attempt.await(() -> change(head, rank)).thenApply(woken -> null);
             }
             // A call that cannot wait any longer does not leave a free item to a ticket that may be dead.
             return attempt.isStopped()
@@ -153,7 +166,7 @@ final class QueueReserver {
                     : attempt.await(() -> change(head, rank))
                             .handle((woken, failure) -> failure)
                             .thenCompose(failure -> failure == null || attempt.isStopped()
-                                    ? look()
+                                    ? CompletableFuture.completedFuture(null)
                                     : CompletableFuture.failedFuture(failure));
         }
 
@@ -165,7 +178,7 @@ final class QueueReserver {
                             client.scheduler().delay(STALL_NS + rank * CHECK_STEP_NS)));
         }
 
-        /** Reserves the item, or else makes sure of a ticket and looks again. */
+        /** Reserves the item, or else makes sure of a ticket and returns null. */
         private CompletableFuture<Created> take(KeyValue wanted, List<Compare> conditions, Op leave) {
             Bytes key = keys.reservation(wanted);
             List<Compare> compares = new ArrayList<>(keys.isFree(wanted));
@@ -176,12 +189,11 @@ final class QueueReserver {
             reserve.addAll(outcome);
             List<Op> queueUp = List.of(Op.put(ticket, Bytes.EMPTY, onLease));
             return FencedWrite.send(
-                            client,
-                            copy -> copy.kv()
-                                    .commit(new Op.Txn(compares, reserve, copy.isRepeated() ? outcome : queueUp))
-                                    .thenApply(result ->
-                                            result.succeeded() || copy.isRepeated() ? onOutcome(result, copy) : null))
-                    .thenCompose(created -> created == null ? look() : CompletableFuture.completedFuture(created));
+                    client,
+                    copy -> copy.kv()
+                            .commit(new Op.Txn(compares, reserve, copy.isRepeated() ? outcome : queueUp))
+                            .thenApply(result ->
+                                    result.succeeded() || copy.isRepeated() ? onOutcome(result, copy) : null));
         }
 
         /** If the reservation is not on this lease, the claim fails, and its revocation fences the earlier copy. */

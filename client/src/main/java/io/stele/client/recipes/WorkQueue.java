@@ -36,7 +36,7 @@ public final class WorkQueue {
     private long putCount;
 
     /** The revision in the key of the latest put. */
-    private CompletableFuture<Long> putRevision = CompletableFuture.completedFuture(0L);
+    private volatile CompletableFuture<Long> putRevision = CompletableFuture.completedFuture(0L);
 
     /** An item that no other consumer gets until this one releases it or loses its lease. */
     public static final class Reservation implements AutoCloseable {
@@ -196,21 +196,21 @@ public final class WorkQueue {
         if (priority < 0 || priority > PRIORITY_MAX) {
             throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + PRIORITY_MAX);
         }
-        long count;
-        CompletableFuture<Long> earlier;
-        CompletableFuture<Long> revision = new CompletableFuture<>();
-        synchronized (this) {
-            count = ++putCount;
-            earlier = putRevision.isDone() ? CompletableFuture.completedFuture(0L) : putRevision;
-            putRevision = revision;
-        }
         // The revision is at least that of every put that has returned, and so above the one in its key. Concurrent
         // reads can be served in any order, so it is also raised to that of the previous call.
+        CompletableFuture<Long> earlier = putRevision;
+        boolean wasIdle = earlier.isDone(); // before the read, which then cannot be served before the previous one
         CompletableFuture<GetResult> read = client.kv().get(keys.prefix);
-        var unused = read.handle(
-                        (now, failure) -> now == null ? 0 : now.header().revision())
-                .thenCombine(earlier, Math::max)
-                .thenAccept(revision::complete);
+        CompletableFuture<Long> seen =
+                read.handle((now, failure) -> now == null ? 0 : now.header().revision());
+        long count;
+        CompletableFuture<Long> revision;
+        synchronized (this) {
+            count = ++putCount;
+            // Dependent stages complete in a loop. Calls of complete() would nest, and overflow the stack.
+            revision = wasIdle && earlier == putRevision ? seen : seen.thenCombine(putRevision, Math::max);
+            putRevision = revision;
+        }
         return read.thenCombine(revision, (now, highest) -> keys.newItem(priority, highest, count))
                 .thenCompose(key -> create(key, item))
                 .thenCompose(isNew -> isNew ? CompletableFuture.completedFuture(null) : put(item, priority));
