@@ -50,6 +50,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** One connection to a member of etcd, which looks to the client like one to Stele. It runs entirely on its loop. */
@@ -61,6 +62,7 @@ final class EtcdLink implements Network.Link {
     final EtcdTransport.Target target;
     final ReplyWriter replies;
     final RequestOrder order;
+    final LongSupplier random;
     private final EventLoop loop;
     private final Network.Receiver receiver;
     private final Consumer<EtcdLink> onClosed;
@@ -76,10 +78,12 @@ final class EtcdLink implements Network.Link {
     EtcdLink(
             Supplier<Connection> dialer,
             EventLoop loop,
+            LongSupplier random,
             EtcdTransport.Target target,
             Network.Receiver receiver,
             Consumer<EtcdLink> onClosed) {
         this.loop = loop;
+        this.random = random;
         connections = new Connections(this, dialer);
         this.target = target;
         this.receiver = receiver;

@@ -11,6 +11,7 @@ import io.stele.client.internal.EtcdTransport;
 import io.stele.client.internal.EventLoop;
 import io.stele.client.internal.Network;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,7 @@ public final class GrpcTransport implements EtcdTransport {
                 link = new EtcdLink(
                         () -> new GrpcConnection(target, thread, loop, loop == this),
                         loop,
+                        new SplittableRandom()::nextLong,
                         target,
                         receiver,
                         links::remove);

@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -42,6 +43,10 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         private final long watchId;
         private final Exchange creation;
         private final WatchCreateRequest request;
+        private final WatchRange range;
+
+        /** The range ends that are left to try behind etcd's proxy. Null if the creation was sent as it is. */
+        private Iterator<ByteString> ends;
 
         /** Whether a progress response that was made without this watch may still arrive. */
         private boolean followsProgressRequest;
@@ -56,6 +61,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
             this.watchId = watchId;
             this.creation = creation;
             this.request = request;
+            range = new WatchRange(request.getKey(), request.getRangeEnd());
         }
 
         void advance(long revision) {
@@ -78,6 +84,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private final Map<Long, Watcher> active = new HashMap<>();
 
     private ClientCall<WatchRequest, WatchResponse> call;
+    private long lastRequestedId;
     private long unansweredProgressCount;
     private boolean isOver;
 
@@ -105,8 +112,21 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private void sendCreation() {
         Watcher watcher = creating.element();
         watcher.followsProgressRequest = unansweredProgressCount > 0;
-        call.sendMessage(
-                WatchRequest.newBuilder().setCreateRequest(watcher.request).build());
+        WatchCreateRequest.Builder request = watcher.request.toBuilder().setWatchId(++lastRequestedId);
+        if (watches.isBehindProxy()) {
+            if (watcher.ends == null) {
+                watcher.ends =
+                        watcher.range.unsharedEnds(link.random.getAsLong()).iterator();
+            }
+            request.setRangeEnd(watcher.ends.next());
+        }
+        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
+    }
+
+    private void sendCancellation(long serverId) {
+        call.sendMessage(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(serverId))
+                .build());
     }
 
     void cancel(long watchId) {
@@ -135,9 +155,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private void release(Watcher watcher) {
         wanted.remove(watcher.watchId, watcher);
         if (active.remove(watcher.serverId) != null) {
-            call.sendMessage(WatchRequest.newBuilder()
-                    .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watcher.serverId))
-                    .build());
+            sendCancellation(watcher.serverId);
         }
         if (active.isEmpty() && creating.isEmpty()) {
             end();
@@ -164,11 +182,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         ResponseHeader header = watches.onHeader(response.getHeader());
         Watcher watcher = active.get(response.getWatchId());
         if (response.getCreated()) {
-            Watcher created = creating.remove();
-            if (!creating.isEmpty()) {
-                sendCreation();
-            }
-            onCreated(created, response.toBuilder().setHeader(header).build());
+            onCreationAnswered(response.toBuilder().setHeader(header).build());
         } else if (response.getWatchId() == NO_WATCH && !response.getCanceled()) {
             onProgress(response.getHeader().getRevision());
         } else if (watcher == null) {
@@ -185,6 +199,24 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
                     .watchId(watcher.watchId)
                     .synced((short) 1);
             out.send(true);
+        }
+    }
+
+    /** etcd gives a watch the requested ID. Its proxy counts from 0, and so shows itself in its first response. */
+    private void onCreationAnswered(WatchResponse response) {
+        Iterator<ByteString> ends = creating.element().ends;
+        if (!response.getCanceled() && ends == null && response.getWatchId() != lastRequestedId) {
+            watches.onProxyDetected();
+            sendCancellation(response.getWatchId());
+            sendCreation();
+        } else if (response.getCanceled() && ends != null && ends.hasNext()) {
+            sendCreation();
+        } else {
+            Watcher created = creating.remove();
+            if (!creating.isEmpty()) {
+                sendCreation();
+            }
+            onCreated(created, response);
         }
     }
 
@@ -250,6 +282,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         int count = 0;
         long last = 0;
         for (Event event : response.getEventsList()) {
+            if (watcher.ends != null && !watcher.range.reaches(event.getKv().getKey())) {
+                continue;
+            }
             last = event.getKv().getModRevision();
             if (last > watcher.deliveredRevision) { // etcd may start a watch before the revision that it reports
                 write(event);

@@ -31,6 +31,7 @@ final class Watches {
     private final Map<Exchange, Set<WatchStream>> asking = new LinkedHashMap<>();
 
     private ResponseHeader newest = ReplyWriter.NO_HEADER;
+    private boolean isBehindProxy;
 
     Watches(EtcdLink link, boolean trustsProgress) {
         this.link = link;
@@ -111,6 +112,15 @@ final class Watches {
                 .watchId(WatchStream.NO_WATCH)
                 .synced((short) (isSynced ? 1 : 0));
         exchange.finish();
+    }
+
+    /** Whether a stream has reached {@code etcd grpc-proxy}: see {@link WatchRange}. */
+    boolean isBehindProxy() {
+        return isBehindProxy;
+    }
+
+    void onProxyDetected() {
+        isBehindProxy = true;
     }
 
     boolean isEmpty() {

@@ -19,6 +19,7 @@ import io.stele.client.UnknownOutcomeException;
 import io.stele.client.WatchEvent;
 import io.stele.client.WatchOptions;
 import io.stele.client.recipes.PrefixCache;
+import io.stele.client.recipes.WorkQueue;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
@@ -32,13 +33,21 @@ import io.stele.gateway.mvccpb.Event;
 import io.stele.gateway.mvccpb.KeyValue;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,7 +104,7 @@ final class EtcdBehaviourTest {
         etcd.on(WatchGrpc.getWatchMethod(), received -> {
             boolean isCreation = received.request().hasCreateRequest();
             received.call()
-                    .sendMessage(response(isCreation ? 0 : -1, 9)
+                    .sendMessage(response(isCreation ? 1 : -1, 9)
                             .setCreated(isCreation)
                             .build());
         });
@@ -115,7 +124,7 @@ final class EtcdBehaviourTest {
         Recorder first = new Recorder();
         client.watch().watch("a", first);
         var stream = requests.take().call();
-        stream.sendMessage(response(0, 9).setCreated(true).build());
+        stream.sendMessage(response(1, 9).setCreated(true).build());
         var unused = client.watch().requestProgress();
         assertTrue(requests.take().request().hasProgressRequest());
         Recorder second = new Recorder();
@@ -123,14 +132,14 @@ final class EtcdBehaviourTest {
         while (!requests.take().request().hasCreateRequest()) {
             // a periodic progress request
         }
-        stream.sendMessage(response(1, 9).setCreated(true).build());
+        stream.sendMessage(response(2, 9).setCreated(true).build());
         stream.sendMessage(response(-1, 9).build());
         stream.sendMessage(
-                response(1, 10).addEvents(put("b", 6)).addEvents(put("b", 10)).build());
+                response(2, 10).addEvents(put("b", 6)).addEvents(put("b", 10)).build());
         assertEquals(6, second.events.take().pair().modRevision());
 
         stream.sendMessage(
-                response(0, 11).addEvents(put("a", 9)).addEvents(put("a", 11)).build());
+                response(1, 11).addEvents(put("a", 9)).addEvents(put("a", 11)).build());
         assertEquals(11, first.events.take().pair().modRevision(), "events begin after the creation's revision");
     }
 
@@ -146,16 +155,56 @@ final class EtcdBehaviourTest {
         PrefixCache cache = PrefixCache.open(etcd.start("3.4.23", context -> context), "", reported::add)
                 .join();
         var stream = requests.take().call();
-        stream.sendMessage(response(0, 4).setCreated(true).build());
+        stream.sendMessage(response(1, 4).setCreated(true).build());
         cache.awaitRevision(9).join();
 
-        stream.sendMessage(response(0, 9).addEvents(put("k", 5)).build());
+        stream.sendMessage(response(1, 9).addEvents(put("k", 5)).build());
         assertEquals(5, reported.take().pair().modRevision());
         assertEquals(new PrefixCache.Snapshot(9, new TreeMap<>()), cache.snapshot());
-        stream.sendMessage(response(0, 9)
+        stream.sendMessage(response(1, 9)
                 .addEvents(put("k", 6).setType(Event.EventType.DELETE))
                 .build());
         assertEquals(5, reported.take().previous().modRevision());
+    }
+
+    /** The user may read exactly the watched prefix, or more. */
+    @ParameterizedTest
+    @CsvSource({"a0", "z"})
+    void shouldKeepTheProxyFromCoalescingWatches(String permittedEnd) throws Exception {
+        var order = ByteString.unsignedLexicographicalComparator();
+        Map<Long, ByteString> ends = new ConcurrentHashMap<>();
+        AtomicInteger nextId = new AtomicInteger();
+        etcd.on(WatchGrpc.getWatchMethod(), received -> {
+            ByteString end = received.request().getCreateRequest().getRangeEnd();
+            if (received.request().hasCancelRequest()) {
+                ends.remove(received.request().getCancelRequest().getWatchId());
+            } else if (order.compare(end, ByteString.copyFromUtf8(permittedEnd)) > 0) {
+                received.call()
+                        .sendMessage(response(-1, 0)
+                                .setCreated(true)
+                                .setCanceled(true)
+                                .setCancelReason(ApiError.PERMISSION_DENIED.text())
+                                .build());
+            } else if (received.request().hasCreateRequest()) {
+                long id = nextId.getAndIncrement();
+                ends.put(id, end);
+                received.call().sendMessage(response(id, 1).setCreated(true).build());
+                Stream.of(put("a/", 2), put("a0", 3), put("a/~~", 4), put("a/last", 5))
+                        .filter(event -> order.compare(event.getKv().getKey(), end) < 0)
+                        .forEach(event -> received.call()
+                                .sendMessage(response(id, 5).addEvents(event).build()));
+            }
+        });
+        SteleClient client = etcd.start("3.7.1", context -> context);
+        for (int i = 0; i < 3; i++) {
+            List<WatchEvent> events = Recorder.watch(client, "a/", WatchOptions.DEFAULT.withPrefix())
+                    .until("a/last");
+            assertEquals(
+                    List.of("a/", "a/~~"),
+                    events.stream().map(event -> event.pair().key().utf8()).toList());
+        }
+        assertEquals(3, Set.copyOf(ends.values()).size());
+        assertTrue(ends.values().stream().noneMatch(ByteString.copyFromUtf8("a0")::equals));
     }
 
     @Test
@@ -174,6 +223,31 @@ final class EtcdBehaviourTest {
                         .setCancelReason(reason)
                         .build());
         assertEquals("t2", entry(requests.take().metadata(), "token"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCompleteThousandsOfQueuePutsThatHaveOvertakenTheFirst() throws Exception {
+        int count = 5000;
+        var reads = etcd.queue(KVGrpc.getRangeMethod());
+        TxnResponse stored = TxnResponse.newBuilder()
+                .setHeader(ScriptedEtcd.header(1))
+                .setSucceeded(true)
+                .build();
+        etcd.on(KVGrpc.getTxnMethod(), txn -> txn.answer(stored));
+        SteleClient client =
+                etcd.start("3.7.1", context -> context.inFlightMax(2 * count).requestTimeout(Duration.ofMinutes(1)));
+        WorkQueue queue = new WorkQueue(client, "q");
+        RangeResponse empty =
+                RangeResponse.newBuilder().setHeader(ScriptedEtcd.header(1)).build();
+        List<CompletableFuture<Void>> puts = new ArrayList<>(List.of(queue.put(Bytes.EMPTY)));
+        var first = reads.take();
+        for (int i = 0; i < count; i++) {
+            puts.add(queue.put(Bytes.EMPTY));
+            reads.take().answer(empty);
+        }
+        first.answer(empty);
+        CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)).get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -242,7 +316,8 @@ final class EtcdBehaviourTest {
                 WatchGrpc.getWatchMethod(),
                 received -> received.call()
                         .sendMessage(WatchResponse.newBuilder()
-                                .setCreated(true)
+                                .setCreated(received.request().hasCreateRequest())
+                                .setCanceled(received.request().hasCancelRequest())
                                 .setHeader(ResponseHeader.newBuilder().setRevision(50))
                                 .build()));
         SteleClient client = etcd.start("3.4.23", context -> context);

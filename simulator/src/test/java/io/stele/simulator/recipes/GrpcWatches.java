@@ -14,18 +14,27 @@ import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.codec.WatchProgressReplyDecoder;
 import java.nio.ByteOrder;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The watch streams of a {@link GrpcWire}. Like etcd's proxy, they may answer creations in any order and with the start
- * revision for a header, and ignore progress requests.
+ * revision for a header, and ignore progress requests. They also lose the events of a range watched before.
  */
 final class GrpcWatches {
     private final GrpcWire wire;
     private final Map<Long, GrpcWire.Call<?, ?>> streams = new TreeMap<>();
+
+    /** The IDs that the client sees, by the node's. */
+    private final Map<Long, Long> shownIds = new HashMap<>();
+
+    private final Set<List<ByteString>> ranges = new HashSet<>();
+    private final Set<Long> coalesced = new HashSet<>();
     private long lastId;
 
     GrpcWatches(GrpcWire wire) {
@@ -41,13 +50,19 @@ final class GrpcWatches {
             WatchCreateRequest create =
                     request.getCreateRequest().toBuilder().setWatchId(++lastId).build();
             streams.put(lastId, call);
+            shownIds.put(lastId, request.getCreateRequest().getWatchId() - (wire.isProxy ? 1 : 0));
             if (wire.isProxy) {
+                if (!ranges.add(List.of(create.getKey(), create.getRangeEnd()))) {
+                    coalesced.add(lastId);
+                }
                 wire.events.after(wire.events.duration(wire.latency()), () -> create(call, create));
             } else {
                 create(call, create);
             }
         } else if (request.hasCancelRequest()) {
-            cancel(call, request.getCancelRequest().getWatchId());
+            List.copyOf(streams.keySet()).stream()
+                    .filter(id -> shownIds.get(id) == request.getCancelRequest().getWatchId())
+                    .forEach(id -> cancel(call, id));
         } else if (!wire.isProxy) {
             wire.ask(call, new RequestWriter().watchProgress(), reply -> {
                 WatchProgressReplyDecoder progress = reply.decode(new WatchProgressReplyDecoder());
@@ -74,7 +89,7 @@ final class GrpcWatches {
             if (wire.isProxy && create.getStartRevision() > 0 && wire.events.oneIn(2)) {
                 created.setHeader(ResponseHeader.newBuilder().setRevision(create.getStartRevision()));
             }
-            call.respond(created.build());
+            respond(call, created);
             if (!isCreated) {
                 onPushed(reply);
             }
@@ -86,7 +101,7 @@ final class GrpcWatches {
             wire.ask(
                     call,
                     new RequestWriter().watchCancel(id),
-                    reply -> call.respond(response(id, 0).setCanceled(true).build()));
+                    reply -> respond(call, response(id, 0).setCanceled(true)));
         }
     }
 
@@ -136,9 +151,13 @@ final class GrpcWatches {
 
     private void push(WatchResponse.Builder response) {
         GrpcWire.Call<?, ?> call = streams.get(response.getWatchId());
-        if (call != null) {
-            call.respond(response.build());
+        if (call != null && !coalesced.contains(response.getWatchId())) {
+            respond(call, response);
         }
+    }
+
+    private void respond(GrpcWire.Call<?, ?> call, WatchResponse.Builder response) {
+        call.respond(response.setWatchId(shownIds.get(response.getWatchId())).build());
     }
 
     private WatchResponse.Builder response(long id, long revision) {

@@ -142,6 +142,7 @@ final class PlantedRecipeFaultsTest {
                         "etcd/WatchStream.java",
                         "creating.remove();",
                         "creating.removeLast();"),
+                new Fault("the proxy coalesces watches", 5, "etcd/WatchStream.java", "link.random.getAsLong()", "0"),
                 new Fault(
                         "a made-up header is believed",
                         0,

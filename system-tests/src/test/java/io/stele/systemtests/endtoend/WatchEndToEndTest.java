@@ -180,6 +180,30 @@ final class WatchEndToEndTest {
         assertTrue(progress.isSynced());
     }
 
+    /** etcd's gRPC proxy fails this if it can coalesce the watches. */
+    @Test
+    void shouldNotLetWatchesOfTheSameKeysDisturbEachOther() throws Exception {
+        List<CompletableFuture<?>> puts = new ArrayList<>();
+        for (int i = 0; i < 2_500; i++) {
+            puts.add(writer.kv().put("p" + i % 100, ""));
+        }
+        await(CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)));
+        await(writer.kv().compact(10, false));
+        WatchOptions prefix = WatchOptions.DEFAULT.withPrefix();
+        Listener current = new Listener();
+        await(writer.watch(Bytes.of("p"), prefix, current).created());
+        Listener behind = new Listener();
+        client.watch(Bytes.of("p"), prefix.withStartRevision(20), behind);
+        Listener compacted = new Listener();
+        client.watch(Bytes.of("p"), prefix.withStartRevision(2), compacted);
+        assertEquals(WatchEnd.Cause.COMPACTED, await(compacted.end).cause());
+        put("p", "");
+        for (int revision = 20; revision <= 2_502; revision++) {
+            assertEquals(revision, behind.next().pair().modRevision());
+        }
+        assertEquals(2_502, current.next().pair().modRevision());
+    }
+
     @Test
     void shouldNotLetAListenerThatBlocksDelayWrites() throws Exception {
         CountDownLatch blocking = new CountDownLatch(1);
