@@ -1,6 +1,7 @@
 package io.stele.client.etcd;
 
 import io.stele.gateway.etcdserverpb.ClusterGrpc;
+import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.Member;
 import io.stele.gateway.etcdserverpb.MemberAddRequest;
@@ -10,6 +11,7 @@ import io.stele.gateway.etcdserverpb.MemberRemoveRequest;
 import io.stele.gateway.etcdserverpb.MemberUpdateRequest;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
@@ -32,7 +34,7 @@ final class MemberCalls {
 
     /**
      * Gets a response header without a token, which a server of another cluster must not see. Newer releases deny the
-     * status then. They deny a watch too, but in a response that has a header.
+     * status then. An empty transaction names no key, and so needs no permission.
      */
     static void identify(
             Exchange exchange, BiConsumer<ResponseHeader, EtcdVersion> onKnown, Consumer<Failure> onFailure) {
@@ -46,17 +48,34 @@ final class MemberCalls {
                         onFailure.accept(failure);
                         return;
                     }
-                    WatchRequest any = WatchRequest.newBuilder()
-                            .setCreateRequest(WatchCreateRequest.getDefaultInstance())
-                            .build();
-                    exchange.stream(
+                    Consumer<ResponseHeader> onHeader = header -> onKnown.accept(header, new EtcdVersion(""));
+                    exchange.call(
                             Caller.ANONYMOUS,
-                            WatchGrpc.getWatchMethod(),
-                            any,
-                            response -> onKnown.accept(response.getHeader(), new EtcdVersion("")),
-                            () -> onFailure.accept(failure),
-                            onFailure);
+                            KVGrpc.getTxnMethod(),
+                            TxnRequest.getDefaultInstance(),
+                            response -> onHeader.accept(response.getHeader()),
+                            refusal -> identifyByWatch(exchange, onHeader, () -> onFailure.accept(refusal)));
                 });
+    }
+
+    /** A member denies a watch in a response that has a header. etcd's proxy leaves that header empty. */
+    private static void identifyByWatch(Exchange exchange, Consumer<ResponseHeader> onHeader, Runnable onFailure) {
+        WatchRequest any = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+                .build();
+        exchange.stream(
+                Caller.ANONYMOUS,
+                WatchGrpc.getWatchMethod(),
+                any,
+                response -> {
+                    if (response.getHeader().getClusterId() == 0) {
+                        onFailure.run();
+                    } else {
+                        onHeader.accept(response.getHeader());
+                    }
+                },
+                onFailure,
+                failure -> onFailure.run());
     }
 
     /**

@@ -24,6 +24,7 @@ import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.TxnResponse;
@@ -308,6 +309,31 @@ final class EtcdBehaviourTest {
                 assertThrows(SteleException.class, () -> client.blocking().put("k", "v"));
         assertEquals(ErrorCode.NOT_FOUND, e.code());
         assertEquals(Outcome.NOT_APPLIED, e.outcome());
+    }
+
+    @Test
+    void shouldConnectThroughTheProxyWhenTheStatusNeedsALogin() throws Exception {
+        etcd.on(MaintenanceGrpc.getStatusMethod(), call -> call.fail(status(ApiError.PERMISSION_DENIED)));
+        etcd.on(
+                WatchGrpc.getWatchMethod(),
+                received -> received.call()
+                        .sendMessage(response(-1, 0)
+                                .clearHeader()
+                                .setCreated(true)
+                                .setCanceled(true)
+                                .build()));
+        etcd.on(
+                KVGrpc.getTxnMethod(),
+                txn -> txn.answer(TxnResponse.newBuilder()
+                        .setHeader(ScriptedEtcd.header(1))
+                        .build()));
+        etcd.on(
+                KVGrpc.getRangeMethod(),
+                range -> range.answer(RangeResponse.newBuilder()
+                        .setHeader(ScriptedEtcd.header(1))
+                        .build()));
+        SteleClient client = etcd.start(context -> context.token(() -> "t"));
+        assertEquals(1, client.kv().get("k").join().header().clusterId());
     }
 
     @Test

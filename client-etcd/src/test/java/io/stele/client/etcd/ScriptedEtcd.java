@@ -79,6 +79,11 @@ final class ScriptedEtcd implements AutoCloseable {
                 .setLeader(2)
                 .build();
         on(MaintenanceGrpc.getStatusMethod(), call -> call.answer(status));
+        return start(settings);
+    }
+
+    /** Leaves the handshake to the test too. */
+    SteleClient start(UnaryOperator<ClientContext> settings) throws IOException {
         services.values().forEach(service -> builder.addService(service.build()));
         server = builder.build().start();
         proxy = new Proxy("http://127.0.0.1:" + server.getPort());
