@@ -339,7 +339,7 @@
         </set>
         <set name="ReplyFlags" encodingType="uint8" description="The flags of all replies">
             <choice name="partial" description="More frames follow for this correlationId">0</choice>
-            <choice name="more" description="RangeReply: the limit left keys out">1</choice>
+            <choice name="more" description="RangeReply: the limit left keys out. StatusReply on the peer port: the member is adding pods to its new cluster">1</choice>
             <choice name="succeeded" description="TxnReply: all comparisons held">2</choice>
             <choice name="previous" description="PutReply: the previous pair follows as one KeyValue">3</choice>
             <choice name="notApplied" description="ErrorReply: had no effect and never will; safe to retry">4</choice>
@@ -772,7 +772,7 @@
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
-        <field name="flags" id="4" type="ReplyFlags" description="learner"/>
+        <field name="flags" id="4" type="ReplyFlags" description="learner, more"/>
         <field name="leaderId" id="5" type="uint64" description="Member that leads; 0: none known"/>
         <field name="raftIndex" id="6" type="int64" description="Last log index committed"/>
         <field name="raftAppliedIndex" id="7" type="int64" description="Last log index executed"/>

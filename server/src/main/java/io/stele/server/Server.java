@@ -242,7 +242,7 @@ public final class Server implements AutoCloseable {
         private final ServerConfig config;
         private final FailStop failStop;
         private final long warmUpTimeoutNs;
-        private final int leaderPriority;
+        private final LaunchSettings settings;
         private final boolean isScratch;
         private WarmUp warmUp;
         private ServerTls tls;
@@ -254,7 +254,7 @@ public final class Server implements AutoCloseable {
         private volatile boolean failed;
 
         Launch(ServerConfig config, FailStop failStop, LaunchSettings settings, boolean isScratch) {
-            leaderPriority = settings.leaderPriority();
+            this.settings = settings;
             this.config = config;
             this.failStop = failStop;
             this.warmUpTimeoutNs = config.cluster().isListening() ? settings.warmUpTimeoutNs() : 0;
@@ -293,7 +293,8 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
-                    .leaderPriority(leaderPriority)
+                    .leaderPriority(settings.leaderPriority())
+                    .inviting(settings.inviting())
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
                             .restNs(WATCH_REST_NS, WATCH_REST_NS_MAX)

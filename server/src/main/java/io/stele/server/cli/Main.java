@@ -15,6 +15,7 @@ import io.stele.server.config.Version;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostLifecycle;
 import io.stele.server.host.RunningHost;
+import io.stele.server.lifecycle.RunningPod;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.RollbackDetectedException;
@@ -118,6 +119,9 @@ public final class Main implements Callable<Integer> {
     private volatile int exitCode;
     private Consumer<Server> onLaunched = server -> {};
 
+    /** Null unless {@code stele cluster start} runs the member. */
+    private RunningPod pod;
+
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
         boolean isServer = !Subcommands.isFirst(List.of(args));
@@ -190,10 +194,12 @@ public final class Main implements Callable<Integer> {
         return run(commandLine(List.of(args)), args);
     }
 
-    /** Runs the server with these flags, and calls back once it has a quorum. */
-    static int run(String[] flags, Consumer<Server> onLaunched) {
+    /** Runs a pod's member with these flags. */
+    static int run(String[] flags, RunningPod pod) {
         CommandLine commandLine = commandLine(List.of(flags));
-        commandLine.<Main>getCommand().onLaunched = onLaunched;
+        Main main = commandLine.getCommand();
+main.onLaunched = server -> pod.onLaunched(server.node());
+main.pod = pod;
         return run(commandLine, flags);
     }
 
@@ -272,7 +278,7 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        LaunchSettings settings = options.launchSettings();
+        LaunchSettings settings = options.launchSettings().inviting(() -> pod != null && pod.isInviting());
         ServerConfig config = configure();
         CountDownLatch ended = new CountDownLatch(1);
         try {

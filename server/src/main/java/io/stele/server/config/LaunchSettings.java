@@ -1,11 +1,13 @@
 package io.stele.server.config;
 
 import io.stele.consensus.RaftConfig;
+import java.util.function.BooleanSupplier;
 
 /** Settings beside {@link ServerConfig}, whose records cannot gain components without gaining constructors. */
 public final class LaunchSettings {
     private long warmUpTimeoutNs;
     private int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
+    private BooleanSupplier inviting = () -> false;
 
     /** How long a member with peers may warm up; by default not at all. */
     public LaunchSettings warmUpTimeoutNs(long value) {
@@ -28,5 +30,15 @@ public final class LaunchSettings {
 
     public int leaderPriority() {
         return leaderPriority;
+    }
+
+    /** Whether the member may still add pods to the cluster that it began. It must not block. */
+    public LaunchSettings inviting(BooleanSupplier value) {
+        inviting = value;
+        return this;
+    }
+
+    public BooleanSupplier inviting() {
+        return inviting;
     }
 }

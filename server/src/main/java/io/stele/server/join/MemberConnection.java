@@ -130,15 +130,17 @@ public final class MemberConnection implements AutoCloseable {
         return memberName;
     }
 
-    /** The last log index that the member knows to be committed. */
-    public long commitIndex() throws IOException {
+    public Status status() throws IOException {
         StatusRequestEncoder request = new StatusRequestEncoder()
                 .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
                 .correlationId(++correlationId);
-        return new StatusReplyDecoder()
-                .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header)
-                .raftIndex();
+        StatusReplyDecoder reply = new StatusReplyDecoder()
+                .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header);
+        return new Status(reply.raftIndex(), reply.flags().more());
     }
+
+    /** The part of a member's status that a survey needs. */
+    public record Status(long commitIndex, boolean isInviting) {}
 
     /** With {@code linearizable}, a quorum must confirm the list. */
     public MemberList members(boolean linearizable) throws IOException {

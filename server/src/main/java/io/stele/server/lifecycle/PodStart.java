@@ -153,7 +153,10 @@ public final class PodStart {
 
     private List<String> flags(String state, IntPredicate isPeer, boolean forces) {
         IntStream pods = IntStream.range(0, roster.pods().size()).filter(isPeer.or(pod -> pod == self));
+        int invitedCount = volume.hasInvitations() ? roster.replicas() - 1 : 0; // all are learners at once
         return List.of(
+                "--max-learners="
+                        + Math.max(invitedCount, config.cluster().rules().learnersMax()),
                 "--data-dir=" + volume.data(),
                 "--initial-advertise-peer-urls=" + roster.url(self),
                 "--initial-cluster=" + roster.initialCluster(pods),

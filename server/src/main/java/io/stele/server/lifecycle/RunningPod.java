@@ -22,12 +22,19 @@ public final class RunningPod {
     private final Surveyor surveyor;
     private final Roster roster;
     private final StopRequests stopRequests = new StopRequests();
+    private volatile boolean isInviting;
 
     public RunningPod(int self, Volume volume, Surveyor surveyor) {
         this.self = self;
         this.volume = volume;
         this.surveyor = surveyor;
         roster = surveyor.roster();
+        isInviting = volume.hasInvitations();
+    }
+
+    /** Whether the member may still add pods on its own authority; any thread. */
+    public boolean isInviting() {
+        return isInviting;
     }
 
     /** Until the process ends, discards requests that are out of date, and runs {@code stop} for one to follow. */
@@ -58,7 +65,7 @@ public final class RunningPod {
 
     /** If this member began its cluster, adds the other pods. That needs no credentials, which a restore may change. */
     private void invite(Node node) {
-        if (!volume.hasInvitations()) {
+        if (!isInviting) {
             return;
         }
         ChangeLog log = new ChangeLog();
@@ -72,10 +79,12 @@ public final class RunningPod {
                 }
                 volume.endBootstrap();
             }
-            // A pod that was listed once is not added again: an upgrade may have removed it on purpose.
             node.others().forEach(member -> missing.remove(roster.podOf(member.peerUrls())));
-            if (missing.isEmpty()) {
+            // No pod joins before the invitations end, so beside a started member the mark is from a failed recovery.
+            if (missing.isEmpty()
+                    || node.others().stream().anyMatch(member -> !member.name().isEmpty())) {
                 volume.endInvitations();
+                isInviting = false;
                 return true;
             }
             List<String> names = missing.stream().map(roster::name).toList();

@@ -121,7 +121,8 @@ public final class Surveyor {
 
     private Sighting ask(int pod, MemberConnection member) throws IOException {
         String name = roster.name(pod);
-        long commitIndex = member.commitIndex();
+        // Before the list: if the invitations have ended by now, the list has all of them.
+        MemberConnection.Status status = member.status();
         MemberList list = listOrNull(member, false);
         MemberList confirmed = list == null || list.leaderId() == 0 ? null : listOrNull(member, true);
         list = confirmed == null ? list : confirmed;
@@ -147,7 +148,16 @@ public final class Surveyor {
         // A member that was just removed may still get an answer from its former leader.
         boolean hasQuorum = confirmed != null && listed.stream().anyMatch(each -> each.id() == member.memberId());
         State state = hasQuorum ? State.QUORUM : State.NO_QUORUM;
-        return new Sighting(name, state, member.clusterId(), member.memberId(), commitIndex, listed, "");
+        return new Sighting(
+                name,
+                state,
+                member.clusterId(),
+                member.memberId(),
+                status.commitIndex(),
+                listed,
+                "",
+                null,
+                status.isInviting());
     }
 
     /** A fenced member refuses any list, and one without a quorum refuses a linearizable list or does not reply. */

@@ -21,6 +21,7 @@ import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -49,6 +50,7 @@ public final class NodeContext {
     long walRetainedBytes;
     long leaseCheckpointMs = TimeUnit.MINUTES.toMillis(5);
     int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
+    BooleanSupplier inviting = () -> false;
     long growthWindowNs = TimeUnit.SECONDS.toNanos(5);
 
     RaftTrace trace = RaftTrace.NONE;
@@ -173,6 +175,11 @@ public final class NodeContext {
         return this;
     }
 
+    public NodeContext inviting(BooleanSupplier value) {
+        inviting = value;
+        return this;
+    }
+
     /** The time over which the write rate is measured, which decides whether the page file may shrink. */
     public NodeContext growthWindowNs(long value) {
         growthWindowNs = value;
@@ -230,6 +237,7 @@ public final class NodeContext {
                 walRetainedBytes,
                 leaseCheckpointMs,
                 leaderPriority,
+                inviting,
                 watchLimits);
     }
 }

@@ -59,6 +59,9 @@ public final class ResizeRule {
         if (repair != null) {
             return repair;
         }
+        if (quorum.isInviting()) {
+            return step(Action.WAIT, quorum.name() + " is still adding the pods to its new cluster; see its log");
+        }
         String danger = restartsPods ? dangerOfRestarts(survey) : null;
         if (danger != null) {
             return step(Action.WAIT, danger);

@@ -9,6 +9,7 @@ import java.util.List;
  * @param members the answering member's list; empty if it has no state yet
  * @param failure why the pod is {@link State#SILENT}, for messages
  * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
+ * @param isInviting whether the member began its cluster, and may still add pods to it
  */
 public record Sighting(
         String name,
@@ -18,7 +19,8 @@ public record Sighting(
         long commitIndex,
         List<ListedMember> members,
         String failure,
-        VolumeReport volume) {
+        VolumeReport volume,
+        boolean isInviting) {
     /** The outcomes of a request for the member list. */
     public enum State {
         /** The name does not resolve: the pod does not exist, or DNS fails. */
@@ -45,12 +47,12 @@ public record Sighting(
             long commitIndex,
             List<ListedMember> members,
             String failure) {
-        this(name, state, clusterId, memberId, commitIndex, members, failure, null);
+        this(name, state, clusterId, memberId, commitIndex, members, failure, null, false);
     }
 
     /** A pod that refused the connection, with its report if it gave one. */
     public static Sighting waiting(String name, VolumeReport volume) {
-        return new Sighting(name, State.NO_MEMBER, 0, 0, 0, List.of(), "", volume);
+        return new Sighting(name, State.NO_MEMBER, 0, 0, 0, List.of(), "", volume, false);
     }
 
     /** A pod in which no member answered. */

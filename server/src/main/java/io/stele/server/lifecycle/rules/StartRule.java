@@ -137,6 +137,10 @@ public final class StartRule {
                             + " 'replicas' counts");
         }
         String id = Long.toHexString(listed.id());
+        // The inviting member stays the only voter, so that no resize finds a quorum without seeing it.
+        if (!data.exists() && !listed.isStarted() && survey.quorum().isInviting()) {
+            return new Decision(Action.WAIT, survey.quorum().name() + " is still adding the pods to its new cluster");
+        }
         if (!data.exists()) {
             return new Decision(Action.JOIN, "the volume is empty, and the quorum lists this pod as member " + id);
         }

@@ -4,6 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.server.config.Version;
 import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberLevel;
@@ -69,7 +70,10 @@ public final class Reports {
                 .downgradeMinor((short) state.machine().downgrade().minor())
                 .memberFeatureLevel(level.offered())
                 .clusterFeatureLevel(state.machine().featureLevel());
-        encoder.flags().clear().learner(raft.membership().isLearner(raft.memberId()));
+        encoder.flags()
+                .clear()
+                .learner(raft.membership().isLearner(raft.memberId()))
+                .more(request.origin() == Origin.PEER_PORT && config.inviting().getAsBoolean());
         encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(errors());
         responder.complete(request, buffer, 0, encoder.limit());
     }

@@ -10,6 +10,7 @@ import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.watch.WatchLimits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The settings of a running node.
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  * @param walRetainedBytes checkpointed WAL bytes kept for lagging followers
  * @param leaseCheckpointMs interval at which the remaining TTL of long leases is replicated
  * @param leaderPriority {@code --leader-priority}
+ * @param inviting whether this member may still add pods to the cluster that it began
  */
 public record NodeConfig(
         ServerConfig server,
@@ -28,7 +30,7 @@ public record NodeConfig(
         long walRetainedBytes,
         long leaseCheckpointMs,
         int leaderPriority,
-
+        BooleanSupplier inviting,
         WatchLimits watchLimits) {
     /** More than one, so that the members' election timeouts can differ by less than a heartbeat. */
     public static final int TICKS_PER_HEARTBEAT = 2;

@@ -129,9 +129,7 @@ final class Disturbances {
         }
         Map<Integer, Sighting> seen = new TreeMap<>();
         early.forEach(pod -> seen.put(pod, world.sighting(observer, pod)));
-        boolean mayPass = isJob
-                ? Steps.areMembers(world, world.operation.target().replicas())
-                : !Steps.mustServeWithout(world, observer);
+        boolean mayPass = isJob ? Steps.visibleCluster(world) == null : !Steps.mustServeWithout(world, observer);
         world.slow = new SlowSurvey(observer, seen, isJob ? StopPlace.ALONE : world.stopPlace(observer), mayPass);
         return true;
     }

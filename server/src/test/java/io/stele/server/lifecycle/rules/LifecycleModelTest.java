@@ -7,6 +7,7 @@ import io.stele.server.lifecycle.rules.Event.Violation;
 import io.stele.server.lifecycle.rules.ModelCheck.Start;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,8 +39,10 @@ class LifecycleModelTest {
     @ParameterizedTest
     @EnumSource(OldFault.class)
     void shouldFindTheFaultsOfEarlierReleases(OldFault fault) {
-        String found =
-                assertThrows(Violation.class, () -> walk(3, fault, 20_000)).getMessage();
+        Executable search = fault == OldFault.SHRINK_RACES_INVITATIONS
+                ? () -> new ModelCheck(3, fault).exhaust(Start.INSTALLING, 2) // too rare for a random order
+                : () -> walk(3, fault, 20_000);
+        String found = assertThrows(Violation.class, search).getMessage();
         boolean isExpected = switch (fault) {
             case ROLLBACK_REPEATS_BOOTSTRAP, ALWAYS_STAYS, BOOTSTRAP_JOB_IS_RETRIED, PERMIT_OUTLIVES_BOOTSTRAP ->
                 found.startsWith(Steps.UNMEANT);
@@ -52,7 +55,7 @@ class LifecycleModelTest {
             case COPY_RESUMES -> found.startsWith(Steps.COPY_RAN);
             case OPEN_PORT_IS_A_MEMBER -> found.startsWith(Steps.NO_RETURN);
             case RESTARTS_UNCHECKED, STOPS_RACE -> found.startsWith(Steps.STOPPED_NEEDED);
-            case HOOK_HIDES_FAILURE -> found.startsWith(Steps.HOOK_LIED);
+            case HOOK_HIDES_FAILURE, SHRINK_RACES_INVITATIONS -> found.startsWith(Steps.HOOK_LIED);
             case SURVIVOR_KEEPS_RUNNING -> found.startsWith(Steps.LEFT_OUT);
         };
         assertTrue(isExpected, found);

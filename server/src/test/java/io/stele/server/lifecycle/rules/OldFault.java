@@ -27,5 +27,7 @@ enum OldFault {
     /** A pod starts any volume that has data. */
     COPY_RESUMES,
     /** A pod that wants to stop counts on every member that still answers. */
-    STOPS_RACE
+    STOPS_RACE,
+    /** The hook lets a new cluster shrink while its first member still adds the pods. */
+    SHRINK_RACES_INVITATIONS
 }

@@ -293,7 +293,8 @@ final class Steps {
             pod.hasPermit = false;
             return true;
         }
-        for (int other = 0; other < world.replicas(); other++) {
+        boolean isAlone = (world.clusters.get(pod.cluster).started & ~(1 << self)) == 0;
+        for (int other = 0; isAlone && other < world.replicas(); other++) {
             if (other != self && (pod.invited >> other & 1) == 0) {
                 boolean isListed = world.clusters.get(pod.cluster).memberIds[other] != 0
                         || (world.isReady(self) && add(world, self, other));
@@ -410,6 +411,9 @@ final class Steps {
         }
         Revision target = world.operation.target();
         Survey survey = world.survey(World.JOB, target.replicas());
+        if (fault == OldFault.SHRINK_RACES_INVITATIONS) {
+            survey = withoutInvitations(survey);
+        }
         boolean restarts = target.template() != world.revision().template() && fault != OldFault.RESTARTS_UNCHECKED;
         ResizeRule.Step step = ResizeRule.decide(survey, world.replicas(), restarts);
         int asked = survey.quorum() == null ? -1 : survey.pods().indexOf(survey.quorum());
@@ -430,23 +434,34 @@ final class Steps {
         }
         boolean hides = fault == OldFault.HOOK_HIDES_FAILURE && target.replicas() == world.replicas();
         if (step.action() == ResizeRule.Action.DONE || hides) {
-            boolean isRight = areMembers(world, target.replicas());
-            require(isRight || world.isExcused(World.JOB), HOOK_LIED);
+            require(areMembers(world, target.replicas()) || world.isExcused(World.JOB), HOOK_LIED);
             apply(world);
-            // A known limit: a shrink deletes the pod of a voter that was added after the hook's last survey.
-            world.owesCluster &= isRight || world.hasQuorumOfVolumes();
         }
         world.operation = null;
         return true;
     }
 
-    static boolean areMembers(World world, int replicas) {
+    private static Survey withoutInvitations(Survey survey) {
+        return new Survey(
+                survey.pods().stream()
+                        .map(pod -> new Sighting(
+                                pod.name(), pod.state(), pod.clusterId(), pod.memberId(), 0, pod.members(), ""))
+                        .toList(),
+                survey.replicas());
+    }
+
+    private static boolean areMembers(World world, int replicas) {
+        Cluster cluster = visibleCluster(world);
+        return cluster == null
+                || IntStream.range(0, world.pods.length)
+                        .allMatch(pod -> (cluster.memberIds[pod] != 0) == (pod < replicas));
+    }
+
+    /** The only cluster that serves, if a name leads to it; otherwise null. */
+    static Cluster visibleCluster(World world) {
         int[] serving =
                 IntStream.range(0, world.clusters.size()).filter(world::serves).toArray();
-        return serving.length != 1
-                || !world.isInDns(serving[0])
-                || IntStream.range(0, world.pods.length)
-                        .allMatch(pod -> (world.clusters.get(serving[0]).memberIds[pod] != 0) == (pod < replicas));
+        return serving.length == 1 && world.isInDns(serving[0]) ? world.clusters.get(serving[0]) : null;
     }
 
     private static void apply(World world) {

@@ -39,7 +39,7 @@ final class World {
      *
      * @param seen the answers so far, by pod
      * @param place the observer's place in the stop queue when it began
-     * @param isExcused whether the hook or the stop could rightly pass when it began, or a fault or command has
+     * @param isExcused whether there was no quorum to protect when it began, or a fault or command has
      * followed its answers. No rule can know of those. It excuses no new cluster.
      */
     record SlowSurvey(int observer, Map<Integer, Sighting> seen, StopPlace place, boolean isExcused) {}
@@ -380,7 +380,7 @@ final class World {
         Cluster cluster = clusters.get(pod.cluster);
         List<ListedMember> members = pod.hasState ? members(cluster) : List.of();
         State state = pod.hasState && isLed(number) ? State.QUORUM : State.NO_QUORUM;
-        return new Sighting(name(number), state, cluster.id, pod.memberId, 0, members, "");
+        return new Sighting(name(number), state, cluster.id, pod.memberId, 0, members, "", null, pod.invites);
     }
 
     /** Equal for two states if they are the same, except in the values of boot IDs and rounds. */
@@ -446,7 +446,7 @@ final class World {
                 .append(seen.state())
                 .append((char) seen.clusterId())
                 .append((char) seen.memberId());
-        key.append(bits(seen.isEmpty()))
+        key.append(bits(seen.isEmpty(), seen.isInviting()))
                 .append(seen.misplaced() == null ? 0 : seen.misplaced().hashCode());
         seen.members()
                 .forEach(member -> key.append((char) member.id()).append(bits(member.isVoter(), member.isStarted())));
