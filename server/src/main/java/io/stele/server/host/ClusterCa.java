@@ -96,7 +96,7 @@ public final class ClusterCa {
         }
     }
 
-    /** Keeps the key that the files have, so that a running client never sees a pair that does not match. */
+    /** Under the same CA it keeps the key, so that a running client never sees a pair that does not match. */
     public X509Certificate issueClient(CertificateFiles files, Owner owner, String user, Duration validity)
             throws IOException {
         if (user.equals(MEMBER_NAME)) {
@@ -108,16 +108,17 @@ public final class ClusterCa {
     /** Renews the host's two certificates where necessary. The member's keeps the names that it has. */
     List<Path> renew(List<String> names, Instant now, Duration validity) throws IOException {
         List<Path> renewed = new ArrayList<>();
-        X509Certificate member = usable(directory.member());
+        Path file = directory.member().certFile();
+        X509Certificate member = Files.exists(file) ? Pem.certificates(file).get(0) : null;
         List<String> missing = names.stream()
                 .filter(name -> member == null || !Certificates.isValidFor(member, name))
                 .distinct()
                 .toList();
-        if (!missing.isEmpty() || isDue(member, now, validity)) {
+        if (!missing.isEmpty() || isDue(usable(directory.member()), now, validity)) {
             Set<String> all = new LinkedHashSet<>(member == null ? List.of() : Certificates.hosts(member));
             all.addAll(missing);
             issue(directory.member(), directory.owner(), MEMBER_NAME, List.copyOf(all), now, validity);
-            renewed.add(directory.member().certFile());
+            renewed.add(file);
         }
         if (isDue(usable(directory.admin()), now, validity)) {
             issue(directory.admin(), directory.owner(), ROOT, List.of(), now, validity);
@@ -147,7 +148,8 @@ public final class ClusterCa {
             throws IOException {
         X509Certificate previous = usable(files);
         PublicKey publicKey;
-        if (previous == null) {
+        // A CA is replaced after a theft. Certificates are public, so a new one for a stolen key would serve the thief.
+        if (previous == null || !isSignedBy(previous, certificate)) {
             KeyPair keys = CertificateSigner.newKeys();
             owner.write(files.keyFile(), pem(keys.getPrivate()), Owner.PRIVATE);
             publicKey = keys.getPublic();

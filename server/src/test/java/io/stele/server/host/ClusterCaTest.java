@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -58,6 +59,37 @@ class ClusterCaTest {
         Files.copy(next.caKey(), host.caKey(), StandardCopyOption.REPLACE_EXISTING);
         assertEquals(2, ClusterCa.load(host).renew(NAMES, now, VALIDITY).size());
         assertTrue(ClusterCa.isSignedBy(first(host.member().certFile()), first(next.caCertificate())));
+    }
+
+    @Test
+    void shouldCertifyNoKeyFromTheTimeOfAReplacedCa() throws IOException {
+        HostDirectory host = create("host");
+        CertificateFiles client = new CertificateFiles(path.resolve("root.crt"), path.resolve("root.key"));
+        ClusterCa.load(host).issueClient(client, Owner.CALLER, "root", VALIDITY);
+        List<CertificateFiles> all = List.of(host.member(), host.admin(), client);
+        List<PublicKey> stolen = all.stream()
+                .map(files -> first(files.certFile()).getPublicKey())
+                .toList();
+
+        HostDirectory next = create("next");
+        Files.writeString(host.caCertificate(), Files.readString(next.caCertificate()), StandardOpenOption.APPEND);
+        Files.copy(next.caKey(), host.caKey(), StandardCopyOption.REPLACE_EXISTING);
+        ClusterCa.load(host).renew(List.of(), now, VALIDITY);
+        ClusterCa.load(host).issueClient(client, Owner.CALLER, "root", VALIDITY);
+
+        for (CertificateFiles files : all) {
+            assertFalse(stolen.contains(first(files.certFile()).getPublicKey()), files.toString());
+        }
+        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, now, VALIDITY));
+    }
+
+    @Test
+    void shouldKeepTheMembersNamesWhenItsKeyIsLost() throws IOException {
+        HostDirectory host = create("host");
+        Files.delete(host.member().keyFile());
+        assertEquals(
+                List.of(host.member().certFile()), ClusterCa.load(host).renew(List.of("127.0.0.1"), now, VALIDITY));
+        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, now, VALIDITY));
     }
 
     @Test
