@@ -198,8 +198,8 @@ public final class Main implements Callable<Integer> {
     static int run(String[] flags, RunningPod pod) {
         CommandLine commandLine = commandLine(List.of(flags));
         Main main = commandLine.getCommand();
-main.onLaunched = server -> pod.onLaunched(server.node());
-main.pod = pod;
+        main.onLaunched = server -> pod.onLaunched(server.node());
+        main.pod = pod;
         return run(commandLine, flags);
     }
 
@@ -280,6 +280,10 @@ main.pod = pod;
     public Integer call() throws IOException, InterruptedException {
         LaunchSettings settings = options.launchSettings().inviting(() -> pod != null && pod.isInviting());
         ServerConfig config = configure();
+        if (config.cluster().forcesNew() && pod == null) { // a recovery command sets the flag for one start only
+            log().warn("remove --force-new-cluster before the next start: it would remove every member added since,"
+                    + " and compact again");
+        }
         CountDownLatch ended = new CountDownLatch(1);
         try {
             return options.host().directory() == null ? serve(config, settings, ended) : serveHost(settings, ended);

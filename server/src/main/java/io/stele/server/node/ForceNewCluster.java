@@ -90,8 +90,6 @@ final class ForceNewCluster {
         store.checkpoint(); // makes the applied state durable before the WAL is released
         metadata.saveOrigin(origin);
         clearVoteFloor();
-        LOG.warn("remove --force-new-cluster before the next start: it would remove every member added since,"
-                + " and compact again");
     }
 
     /** In the same checkpoint as the removals: at its new address, a copy must never know its original's peers. */

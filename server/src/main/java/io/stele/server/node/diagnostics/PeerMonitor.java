@@ -133,6 +133,9 @@ public final class PeerMonitor {
     }
 
     private void report(long memberId, Peer peer, long nowNs) {
+        if (peers.isRefused(memberId)) {
+            return; // OriginCheck logs the cause
+        }
         long silentNs = nowNs - peer.heardNs;
         if (silentNs >= (peer.isStopped || !peer.hadContact ? RESTART_NS : WARN_AFTER_NS)) {
             LOG.warn(

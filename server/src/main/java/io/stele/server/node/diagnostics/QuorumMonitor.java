@@ -167,6 +167,11 @@ final class QuorumMonitor {
         if (raft.isLed()) {
             return "leader " + peers.describe(raft.leaderId()) + " sends heartbeats but no commits; see its log";
         }
+        List<String> refused = describe(voters, peers::isRefused);
+        if (!refused.isEmpty()) {
+            return "no leader, and a cluster origin mismatch with " + String.join(", ", refused)
+                    + "; follow 'Members refuse each other' in docs/recovery.md";
+        }
         if (reachable >= quorum) {
             return "no leader, although " + reachable + " of " + voters.length
                     + " voters are reachable; see their logs";

@@ -255,6 +255,9 @@ public final class OriginCheck {
                 each.remove();
             }
         }
-        peers.refusedCount(refusals.size());
+        peers.refused().clear();
+for (var each = refusals.keySet().iterator(); each.hasNext(); ) {
+peers.refused().add(each.nextLong());
+}
     }
 }

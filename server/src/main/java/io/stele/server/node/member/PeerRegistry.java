@@ -46,6 +46,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PeerVersion> versions = new Long2ObjectHashMap<>();
     private final LongHashSet acknowledgedBy = new LongHashSet();
+    private final LongHashSet refused = new LongHashSet();
     private final RequestedMoves requestedMoves = new RequestedMoves();
 
     /** Removed members that stay connected for a while, so that they learn of their removal. */
@@ -56,7 +57,6 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private long removedSinceNs;
     private long graceEndNs;
     private long changesSeen;
-    private int refusedCount;
     private boolean encryptsDatagrams;
 
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
@@ -272,11 +272,17 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     @Override
     public int refusedCount() {
-        return refusedCount;
+        return refused.size();
     }
 
-    void refusedCount(int count) {
-        refusedCount = count;
+    @Override
+    public boolean isRefused(long memberId) {
+        return refused.contains(memberId);
+    }
+
+    /** Maintained by the {@link OriginCheck}. */
+    LongHashSet refused() {
+        return refused;
     }
 
     void onVersion(long memberId, PeerVersion version) {

@@ -38,6 +38,9 @@ public interface Peers {
     /** How many running peers this member refuses for their {@linkplain OriginCheck origin}. */
     int refusedCount();
 
+    /** Whether the member is one of those. */
+    boolean isRefused(long memberId);
+
     /** The member's last report; null if its current process has sent none, or is refused. */
     PeerVersion version(long memberId);
 

@@ -202,6 +202,22 @@ final class DiagnosticsTest {
     }
 
     @Test
+    void shouldNotBlameTheNetworkForAnotherOrigin() {
+        cluster.members.forEach(Member::kill);
+        for (Member emptied : List.of(follower, third)) {
+            emptied.disk.names().forEach(emptied.disk::lose);
+            emptied.start();
+        }
+        assertEquals("ok", cluster.leader().putNow("k", "v"));
+        leader.start();
+        cluster.rounds(65_000);
+        find(Level.WARN, "cannot commit: no leader, and a cluster origin mismatch with m.*, m.*");
+        assertEquals(
+                List.of(),
+                lines(Level.WARN).stream().filter(line -> line.contains("UDP")).toList());
+    }
+
+    @Test
     void shouldLogAPause() {
         follower.pausedUntilNs = cluster.nowNs + DELAY_NS;
         cluster.rounds(900);
