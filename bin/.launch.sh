@@ -210,10 +210,15 @@ stele_find_archive() {
         if [[ -t 2 ]]; then echo "stele: creating the class data archive for faster starts…" >&2; fi
         # Remove the temporary archives of killed training runs.
         find "${archive%/*}" -name "${archive##*/}.*" -mmin +2 -delete 2>/dev/null || true
+        local partial # not named by the process ID, which containers that share this directory have in common
+        partial=$(mktemp "$archive.XXXXXX" 2>/dev/null) || return 0
         # The JVM archives the classes that the training run has loaded.
-        "$stele_java" -XX:ArchiveClassesAtExit="$archive.$$" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
+        if "$stele_java" -XX:ArchiveClassesAtExit="$partial" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
             ${boot_flag:+"$boot_flag"} -cp "$classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
-            mv -f "$archive.$$" "$archive" || rm -f "$archive.$$"
+            [[ -s $partial ]]; then
+            mv -f "$partial" "$archive" || true
+        fi
+        rm -f "$partial"
     fi
     # The archive is mapped at the address that it was made for, which is a diagnostic option. At a random address, the
     # JVM would rewrite nearly every page of it at each start, and each process would hold its own copy.
