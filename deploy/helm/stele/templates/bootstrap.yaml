@@ -1,6 +1,7 @@
 {{- /*
 A rollback creates an old revision's Job again, but does not repeat the hooks of its installation or upgrade. So the
-Job acts only with a permit, a ConfigMap that one hook creates and that any later operation deletes.
+Job acts only with a permit, a ConfigMap that one hook creates and that any later operation deletes. It also
+expires, because a controller or a restore of the namespace may create the Job again.
 */ -}}
 {{- $name := printf "%s-bootstrap" (include "stele.name" .) -}}
 {{- $bootstraps := include "stele.bootstraps" . -}}
@@ -36,7 +37,7 @@ metadata:
     helm.sh/hook-weight: "1"
     helm.sh/hook-delete-policy: before-hook-creation
 data:
-  {{ $key }}: granted
+  {{ $key }}: until-{{ now | dateModify "+30m" | unixEpoch }}
 {{- end }}
 {{- $pod := include "stele.jobPod" $job }}
 ---

@@ -5,10 +5,12 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.lifecycle.BootstrapJob;
 import io.stele.server.lifecycle.ResizeJob;
 import io.stele.server.lifecycle.Surveyor;
+import io.stele.server.lifecycle.rules.BootstrapPermit;
 import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.slf4j.LoggerFactory;
@@ -119,18 +121,16 @@ final class ClusterJobCommands {
         @Option(
                 names = "--require-permit",
                 description = "Do nothing unless the variable STELE_BOOTSTRAP_PERMIT is set. The chart withdraws it"
-                        + " before a rollback brings this command back.")
+                        + " before a rollback brings this command back."
+                        + " The value until-SECONDS expires at that Unix time.")
         private boolean requiresPermit;
 
         @Override
         public Integer call() throws IOException, InterruptedException {
             ListenUrl listen = ListenUrl.parse("--listen-url", listenUrl);
-            if (requiresPermit
-                    && System.getenv()
-                            .getOrDefault("STELE_BOOTSTRAP_PERMIT", "")
-                            .isEmpty()) {
-                log("not bootstrapping: there is no permit, as after a rollback or an installation without hooks;"
-                        + " for a new, empty cluster, upgrade with bootstrap=always");
+            String refusal = BootstrapPermit.refusalOfJob(System.getenv("STELE_BOOTSTRAP_PERMIT"), Instant.now());
+            if (requiresPermit && refusal != null) {
+                log("not bootstrapping: " + refusal + "; for a new, empty cluster, upgrade with bootstrap=always");
                 return 0;
             }
             Surveyor surveyor = access.surveyor();

@@ -1,5 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,18 @@ public record BootstrapPermit(long round, List<Long> bootIds, List<Boolean> conf
     public BootstrapPermit {
         bootIds = List.copyOf(bootIds);
         confirmed = List.copyOf(confirmed);
+    }
+
+    /** Why a Job that starts now, with this value from the chart, must not open a permit; null if it may. */
+    public static String refusalOfJob(String grant, Instant now) {
+        if (grant == null || grant.isEmpty()) {
+            return "there is no permit, as after a rollback or an installation without hooks";
+        }
+        if (!grant.matches("until-[0-9]{1,12}")) {
+            return null; // earlier charts set no time
+        }
+        Instant end = Instant.ofEpochSecond(Long.parseLong(grant.substring("until-".length())));
+        return now.isBefore(end) ? null : "the permit expired at " + end + ", before this Job started";
     }
 
     /** Before any report. {@code firstRound} must differ from the rounds of an earlier run. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.server.lifecycle.rules.Sighting.State;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,15 @@ class RulesTest {
         permit = permit.onReport(0, 6, permit.round());
         assertEquals(5, permit.holder());
         assertTrue(permit.isWasted());
+    }
+
+    @Test
+    void shouldNotLetAJobBootstrapThatIsCreatedAgainLater() {
+        Instant now = Instant.ofEpochSecond(1_000);
+        assertNull(BootstrapPermit.refusalOfJob("until-1001", now));
+        assertNull(BootstrapPermit.refusalOfJob("granted", now));
+        assertTrue(BootstrapPermit.refusalOfJob("until-1000", now).contains("expired"));
+        assertTrue(BootstrapPermit.refusalOfJob(null, now).contains("no permit"));
     }
 
     @Test
