@@ -87,6 +87,30 @@ final class ClusterOriginTest {
         assertEquals(0, remounted.node.raft().leaderId());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {OLD, NEW})
+    void shouldServeAgainOnceTheRealDisksAreMounted(int level) {
+        start(member -> member.featureLevel = level);
+        Member survivor = cluster.leader();
+        List<Member> unmounted = cluster.others(survivor);
+        cluster.members.forEach(Member::stop);
+        List<SimDisk> disks =
+                unmounted.stream().map(member -> member.disk.copy()).toList();
+        for (Member member : unmounted) {
+            member.disk.names().forEach(member.disk::lose);
+            member.featureLevel = NEW;
+            member.start();
+        }
+        assertEquals("ok", cluster.leader().putNow("new", "v"));
+        unmounted.forEach(Member::restart);
+        survivor.start();
+        cluster.rounds(5000);
+
+        unmounted.forEach(Member::kill);
+        startOn(unmounted, disks);
+        assertEquals("v", cluster.leader().getNow("old", false));
+    }
+
     @Test
     void shouldDrawANewOriginForAForcedCluster() {
         start(member -> {});
@@ -134,10 +158,7 @@ final class ClusterOriginTest {
                 reverted.stream().map(member -> member.disk.copy()).toList();
         assertEquals("ok", survivor.putNow("lost", "v"));
         cluster.members.forEach(Member::stop);
-        for (int i = 0; i < images.size(); i++) {
-            replaceDisk(reverted.get(i), images.get(i));
-            reverted.get(i).start();
-        }
+        startOn(reverted, images);
         assertEquals("ok", cluster.leader().putNow("old", "changed"));
         survivor.start();
         cluster.until("repaired", () -> survivor.node.fencedCount() > 0 && !survivor.node.isFenced());
@@ -161,6 +182,13 @@ final class ClusterOriginTest {
         cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, setUp);
         assertEquals("ok", cluster.leader().putNow("old", "v"));
         cluster.rounds(500);
+    }
+
+    private static void startOn(List<Member> members, List<SimDisk> images) {
+        for (int i = 0; i < images.size(); i++) {
+            replaceDisk(members.get(i), images.get(i));
+            members.get(i).start();
+        }
     }
 
     private static ClusterOrigin origin(Member member) {

@@ -226,12 +226,12 @@ public final class IncarnationHandshake {
     }
 
     private void sendHandshake(long memberId, boolean asks) {
-        boolean tellsKnown = origins.mayTellIncarnation(memberId);
+        boolean tells = origins.mayTellIncarnation(memberId);
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .incarnation(metadata.incarnation())
+                .incarnation(tells ? metadata.incarnation() : 0)
                 .bootId(config.bootId())
-                .knownIncarnation(tellsKnown ? metadata.peerIncarnation(memberId) : 0)
-                .knownBootId(tellsKnown ? metadata.peerBootId(memberId) : 0)
+                .knownIncarnation(tells ? metadata.peerIncarnation(memberId) : 0)
+                .knownBootId(tells ? metadata.peerBootId(memberId) : 0)
                 .term(raft.term())
                 .asks((byte) (asks ? 1 : 0))
                 .appliedIndex(state.machine().appliedIndex())
@@ -317,7 +317,8 @@ public final class IncarnationHandshake {
     }
 
     private void recordPeer(long memberId, long incarnation, long bootId) {
-        if (!metadata.recordPeer(memberId, incarnation, bootId)
+        if (incarnation != 0
+                && !metadata.recordPeer(memberId, incarnation, bootId)
                 && bootId != metadata.peerBootId(memberId)
                 && bootId != lastStaleBootId) {
             lastStaleBootId = bootId;

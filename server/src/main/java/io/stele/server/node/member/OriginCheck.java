@@ -188,7 +188,10 @@ public final class OriginCheck {
                 && !metadata.origin().isTagOf(metadata.incarnation());
     }
 
-    /** An older release of another cluster would continue from the number that it is told, and so take the tag. */
+    /**
+     * An older release of another cluster would continue from the number that it is told, and so take the tag. It would
+     * also store this member's number, and then take its real peer of that name for a rolled-back one.
+     */
     boolean mayTellIncarnation(long memberId) {
         return isAdmitted(memberId) || metadata.origin().status() != Status.SETTLED || !allowsOlderReleases();
     }
@@ -256,8 +259,8 @@ public final class OriginCheck {
             }
         }
         peers.refused().clear();
-for (var each = refusals.keySet().iterator(); each.hasNext(); ) {
-peers.refused().add(each.nextLong());
-}
+        for (var each = refusals.keySet().iterator(); each.hasNext(); ) {
+            peers.refused().add(each.nextLong());
+        }
     }
 }
