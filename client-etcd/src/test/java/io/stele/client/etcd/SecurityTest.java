@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.netty.NettyChannelBuilder;
 import io.stele.client.BlockingClient;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientTls;
@@ -13,14 +14,13 @@ import io.stele.client.Permission;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.WatchOptions;
+import io.stele.gateway.etcdserverpb.AuthGrpc;
+import io.stele.gateway.etcdserverpb.AuthUserAddRequest;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
-import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -72,7 +72,7 @@ final class SecurityTest {
         try (EmbeddedStele server = EmbeddedStele.start(1, "--bcrypt-cost=4", "--auth-token-ttl=1");
                 Proxy proxy = new Proxy(server.endpoints());
                 SteleClient admin = proxy.connect()) {
-            addUser(server, "{\"name\":\"app\",\"password\":\"secret\"}");
+            addUser(server, "app", "secret");
             admin.auth().addRole("app").join();
             admin.auth().grantRole("app", "app").join();
             admin.auth()
@@ -136,14 +136,20 @@ final class SecurityTest {
         client.auth().enable().join();
     }
 
-    /** Over HTTP, because the client cannot set a password on etcd 3.4. */
-    private static void addUser(EmbeddedStele server, String json) throws IOException {
-        var post = (HttpURLConnection)
-                URI.create(server.endpoints() + "/v3/auth/user/add").toURL().openConnection();
-        post.setDoOutput(true);
-        post.setRequestProperty("Content-Type", "application/json");
-        post.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
-        assertEquals(200, post.getResponseCode());
-        post.disconnect();
+    /** With a plain stub, because the client cannot set a password on etcd 3.4. */
+    private static void addUser(EmbeddedStele server, String name, String password) {
+        var channel = NettyChannelBuilder.forTarget(
+                        URI.create(server.endpoints()).getAuthority())
+                .usePlaintext()
+                .build();
+        try {
+            var unused = AuthGrpc.newBlockingStub(channel)
+                    .userAdd(AuthUserAddRequest.newBuilder()
+                            .setName(name)
+                            .setPassword(password)
+                            .build());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 }
