@@ -24,7 +24,6 @@ final class FakeCluster {
     private long leaderId;
     private final long id;
     private long term = 2;
-    private long lastSessionId = 100;
     private boolean losesReplies;
 
     FakeCluster() {
@@ -82,13 +81,15 @@ final class FakeCluster {
         return end[0];
     }
 
-    synchronized int openSession(MutableDirectBuffer buffer, long correlationId) {
-        sessions.put(++lastSessionId, new HashMap<>());
+    /** As on a real server, the ID depends on the client's nonce, so a new cluster does not repeat old IDs. */
+    synchronized int openSession(MutableDirectBuffer buffer, long correlationId, long nonce) {
+        long sessionId = nonce + sessions.size();
+        sessions.put(sessionId, new HashMap<>());
         OpenSessionReplyEncoder reply =
                 new OpenSessionReplyEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         reply.correlationId(correlationId).revision(1).raftTerm(term);
         reply.flags().clear();
-        reply.sessionId(lastSessionId).slotCount(SLOTS);
+        reply.sessionId(sessionId).slotCount(SLOTS);
         return reply.limit();
     }
 

@@ -258,6 +258,10 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
             error(connectionId, correlationId, refusal.code(), refusal.text(), true);
             return;
         }
+        serve(connectionId, correlationId, frame, offset, length);
+    }
+
+    private void serve(long connectionId, long correlationId, DirectBuffer frame, int offset, int length) {
         end = 0;
         sequence.wrap(frame, offset, length);
         sequence.next();
@@ -285,7 +289,11 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
                 renewals.incrementAndGet();
                 keepAlive(correlationId);
             }
-            case OpenSessionRequestDecoder.TEMPLATE_ID -> end = cluster.openSession(buffer, correlationId);
+            case OpenSessionRequestDecoder.TEMPLATE_ID ->
+                end = cluster.openSession(
+                        buffer,
+                        correlationId,
+                        sequence.decode(new OpenSessionRequestDecoder()).nonce());
             case LeaseRevokeRequestDecoder.TEMPLATE_ID -> {
                 error(connectionId, correlationId, ErrorCode.NOT_FOUND, ApiError.LEASE_NOT_FOUND.text(), true);
                 return;

@@ -31,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -349,7 +350,7 @@ class SteleClientTest {
             assertEquals(2, server.puts.get());
             // The client has reconnected, and sent nothing twice.
             assertEquals("2", client.kv().get("a").join().first().value().utf8());
-            server.close();
+            stop(server, client);
             // The write is not sent while the server is down. It waits, and is applied once.
             CompletableFuture<PutResult> waiting = client.kv().put("a", "3");
             CompletableFuture<GetResult> reading = client.kv().get("a");
@@ -363,6 +364,14 @@ class SteleClientTest {
         }
     }
 
+    /** Until the client has seen its connection close, it would still send on that. */
+    private static void stop(FakeServer server, SteleClient client) {
+        server.close();
+        while (client.dispatcher.isConnected()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
     @Test
     void shouldNotSendACancelledWrite() {
         TreeMap<Bytes, Bytes> store = new TreeMap<>();
@@ -370,7 +379,7 @@ class SteleClientTest {
         int port = server.port();
         try (SteleClient client = SteleClient.connect(server.endpoint())) {
             client.kv().put("a", "1").join();
-            server.close();
+            stop(server, client);
             for (ClientView writer : List.of(client, client.namespace(Bytes.of("in/")))) {
                 assertTrue(writer.kv().put("a", "old").cancel(true));
             }
