@@ -211,7 +211,7 @@ final class PeerTraffic implements PeerHandler {
 
     private void step(Message message, long nowNs) {
         hasBeenActive |= message.type() != MessageType.HEARTBEAT && message.type() != MessageType.HEARTBEAT_REPLY;
-        if (!handshake.mayStep(message.type()) || hasNoSpaceFor(message) || !origins.accept(message)) {
+        if (!handshake.mayStep(message) || hasNoSpaceFor(message) || !origins.accept(message)) {
             return;
         }
         if (message.type() == MessageType.HEARTBEAT_REPLY) {

@@ -1,5 +1,6 @@
 package io.stele.simulator.identity;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.simulator.NodeLogs;
@@ -10,6 +11,7 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,6 +74,43 @@ final class IdentitySimulation implements SimPeerFaults {
             simulation.mistake();
         }
         return simulation.hasSeveralOrigins();
+    }
+
+    /**
+     * A majority of the hosts boots without its disks beside a running member, and then with them again. Nothing was
+     * lost, so the cluster must serve without an operator.
+     */
+    static void runUnmounted(long seed) {
+        NodeLogs.silence();
+        IdentitySimulation simulation = new IdentitySimulation(seed);
+        simulation.featureLevel = FeatureLevel.CURRENT;
+        simulation.bootstrap();
+        simulation.unmountMajority();
+    }
+
+    private void unmountMajority() {
+        meet();
+        Collections.rotate(hosts, random.nextInt(hosts.size()));
+        List<Host> changed = hosts.subList(0, random.nextInt(hosts.size() / 2 + 1, hosts.size()));
+        changed.forEach(this::stop);
+        for (Host host : changed) {
+            originals.put(host, host.disk);
+            host.disk = new SimDisk();
+        }
+        for (int restarts = random.nextInt(4); restarts >= 0; restarts--) {
+            changed.forEach(this::stop);
+            for (Host host : changed) {
+                start(host);
+                steps(random.nextInt(3) * random.nextInt(50));
+            }
+            meet();
+        }
+        changed.forEach(this::stop);
+        changed.forEach(host -> host.disk = originals.remove(host));
+        long before = lastKey;
+        meet();
+        await("a write after the disks' return", () -> expected.stream().anyMatch(key -> key > before));
+        check();
     }
 
     @Override

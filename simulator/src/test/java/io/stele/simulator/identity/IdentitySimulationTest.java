@@ -27,6 +27,11 @@ final class IdentitySimulationTest {
     }
 
     @Test
+    void shouldServeWhenUnmountedDisksReturn() {
+        LongStream.range(FIRST, FIRST + SEEDS).forEach(IdentitySimulation::runUnmounted);
+    }
+
+    @Test
     void shouldFindTheLossWithoutOrigins() {
         Violation found =
                 assertThrows(Violation.class, () -> countSplits(new Releases(WITHOUT_ORIGINS, WITHOUT_ORIGINS)));

@@ -1,5 +1,6 @@
 package io.stele.server.node.member;
 
+import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
  *       recognise an emptied directory, however often it was started before they hear from it.
  *   <li>A member whose incarnation, or a later one, is known under another boot ID was rolled back. It gives up voting
  *       in far more terms than can have passed, sets an unbounded vote floor and takes a new incarnation number.
+ *   <li>It withholds that number until it learns that a leader was elected without it. Until then it can neither vote
+ *       nor acknowledge an entry, so its real disk, if that was only not mounted, may return as if nothing had
+ *       happened.
  *   <li>A member that peers keep refusing is unreachable or has a duplicate. It logs that and stays out of elections.
  * </ol>
  */
@@ -83,6 +87,7 @@ public final class IncarnationHandshake {
     private long lastStaleBootId;
     private int announcedLevel;
     private boolean isComplete;
+    private boolean knowsLaterLeader;
 
     public IncarnationHandshake(
             NodeConfig config,
@@ -117,8 +122,20 @@ public final class IncarnationHandshake {
     }
 
     /** Whether a message of the core may be stepped now. */
-    public boolean mayStep(MessageType type) {
+    public boolean mayStep(Message message) {
+        MessageType type = message.type();
+        if (withholdsIncarnation() && origins.sharesOrigin(message.from())) {
+            knowsLaterLeader = switch (type) {
+                case APPEND, HEARTBEAT -> message.term() >= raft.term();
+                case PRE_VOTE, VOTE -> message.logTerm() > metadata.voteFloorTerm();
+                default -> false;
+            };
+        }
         return isComplete || (!address.isUnlisted() && type != MessageType.VOTE && type != MessageType.PRE_VOTE);
+    }
+
+    private boolean withholdsIncarnation() {
+        return !knowsLaterLeader && metadata.hasUnboundedVoteFloor() && knowsOrigins();
     }
 
     public int doWork(long nowNs) {
@@ -228,7 +245,7 @@ public final class IncarnationHandshake {
     private void sendHandshake(long memberId, boolean asks) {
         boolean tells = origins.mayTellIncarnation(memberId);
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .incarnation(tells ? metadata.incarnation() : 0)
+                .incarnation(tells && !withholdsIncarnation() ? metadata.incarnation() : 0)
                 .bootId(config.bootId())
                 .knownIncarnation(tells ? metadata.peerIncarnation(memberId) : 0)
                 .knownBootId(tells ? metadata.peerBootId(memberId) : 0)
@@ -350,7 +367,7 @@ public final class IncarnationHandshake {
         if (knownIncarnation >= metadata.incarnation()) {
             onRollback(memberId, knownIncarnation, term);
         }
-        if (unacknowledgedSinceNs == NEVER) {
+        if (unacknowledgedSinceNs == NEVER || withholdsIncarnation()) {
             unacknowledgedSinceNs = nowNs;
         }
         boolean isRefusedByAll = knownBootId != 0 && acknowledgedBy.isEmpty();
@@ -367,12 +384,14 @@ public final class IncarnationHandshake {
     private void onRollback(long memberId, long knownIncarnation, long peerTerm) {
         LOG.error(
                 "rollback detected: member {} has seen incarnation {} of this member, and the data"
-                        + " directory has {}. It was restored or emptied, or a second process has this member"
-                        + " ID. This member stays out of elections until it has caught up",
+                        + " directory has {}. It was restored or emptied, its disk is not mounted, or a second"
+                        + " process has this member ID."
+                        + " This member stays out of elections until it has caught up",
                 peers.describe(memberId),
                 knownIncarnation,
                 metadata.incarnation());
         isComplete = false;
+        knowsLaterLeader = false;
         acknowledgedBy.clear();
         long term = Math.max(peerTerm, raft.term()) + ABSTENTION_TERMS;
         log.abstainThrough(term);

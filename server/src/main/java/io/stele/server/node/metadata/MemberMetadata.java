@@ -82,6 +82,11 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.voteFloorTerm() != 0;
     }
 
+    /** Whether the member does not know how much it has lost. */
+    public boolean hasUnboundedVoteFloor() {
+        return hasVoteFloor() && voteFloorIndex() == WalSalvage.UNKNOWN;
+    }
+
     public long voteFloorIndex() {
         return superblock.voteFloorIndex();
     }
