@@ -67,6 +67,7 @@ final class ForceNewCluster {
                     "--force-new-cluster: this member was removed from its cluster and lacks later"
                             + " writes; use another member or restore a snapshot");
         }
+        metadata.saveOrigin(origin); // first, so that no crash leaves the new history under the old origin
         if (membership.memberIds().length > 1) {
             machine.members().keepOnly(memberId);
             StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
@@ -88,7 +89,6 @@ final class ForceNewCluster {
                     revision);
         }
         store.checkpoint(); // makes the applied state durable before the WAL is released
-        metadata.saveOrigin(origin);
         clearVoteFloor();
     }
 
