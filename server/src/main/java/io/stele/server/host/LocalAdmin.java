@@ -61,8 +61,13 @@ public final class LocalAdmin implements JoinAdmission.Members {
         return call(MemberConnection::isAuthEnabled);
     }
 
-    /** Creates the user, without a password, unless it exists. */
+    /** Creates the user, without a password, unless it exists. Changes nothing if a role is unknown. */
     public void addUser(String user, List<String> roles) throws IOException {
+        for (String role : roles) {
+            if (!role.equals(ClusterCa.ROOT)) { // which, as in etcd, can be granted without having been added
+                change(member -> member.requireRole(role), null);
+            }
+        }
         change(member -> member.changeAuth(AuthChange.USER_ADD, user, ""), ApiError.USER_EXISTS);
         for (String role : roles) {
             change(member -> member.changeAuth(AuthChange.USER_GRANT, user, role), null);

@@ -219,13 +219,23 @@ public final class MemberConnection implements AutoCloseable {
 
     /** Needs the client port. */
     public boolean isAuthEnabled() throws IOException {
+        return readAuth(AuthQuestion.STATUS, "").enabled() != 0;
+    }
+
+    /** Is refused unless the role exists. Needs the client port. */
+    public void requireRole(String role) throws IOException {
+        readAuth(AuthQuestion.ROLE, role);
+    }
+
+    private AuthReplyDecoder readAuth(AuthQuestion question, String name) throws IOException {
+        byte[] nameBytes = name.getBytes(UTF_8);
         AuthReadRequestEncoder request = new AuthReadRequestEncoder()
                 .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
                 .correlationId(++correlationId)
-                .question(AuthQuestion.STATUS)
-                .putName(new byte[0], 0, 0);
+                .question(question)
+                .putName(nameBytes, 0, nameBytes.length);
         UnsafeBuffer reply = call(request.limit(), AuthReplyDecoder.TEMPLATE_ID);
-        return new AuthReplyDecoder().wrapAndApplyHeader(reply, 0, header).enabled() != 0;
+        return new AuthReplyDecoder().wrapAndApplyHeader(reply, 0, header);
     }
 
     @Override
