@@ -162,6 +162,7 @@ final class PeerTraffic implements PeerHandler {
 
     private void dispatch(long from, DirectBuffer buffer, int offset, int length, long nowNs) {
         int templateId = reader.templateId(buffer, offset, length);
+        origins.observeSaved();
         if (!mayReceive(from, templateId)) {
             return;
         }

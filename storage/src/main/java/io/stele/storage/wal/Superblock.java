@@ -21,8 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * sequence and repairs the others from it. It fails if no copy is valid, because a member that may have forgotten its
  * vote must not vote again.
  *
- * <p>Used by the node thread. A save costs two fsyncs, so votes and incarnations are staged as notes and saved
- * by another thread:
+ * <p>Used by the node thread. A save costs two fsyncs, so what changes in a serving member is staged as a note and
+ * saved by another thread:
  *
  * <pre>
  *   note…         node    stages an update, which is not visible yet
@@ -159,9 +159,20 @@ public final class Superblock implements AutoCloseable {
 
     /** Saves the cluster's origin durably. */
     public void saveOrigin(ClusterOrigin origin) {
+        noteOrigin(origin);
+        save(noted);
+    }
+
+    /** Stages the origin for the next save. */
+    public void noteOrigin(ClusterOrigin origin) {
         SuperblockContent next = noted.next();
         next.origin = origin;
-        save(next);
+        noted = next;
+    }
+
+    /** Whether a staged origin is not visible yet. */
+    public boolean hasNotedOrigin() {
+        return !noted.origin.equals(content.origin);
     }
 
     public long memberId() {
@@ -187,9 +198,17 @@ public final class Superblock implements AutoCloseable {
      */
     public void raiseFeatureLevel(int level) {
         if (level > content.featureLevel) {
+            noteFeatureLevel(level);
+            save(noted);
+        }
+    }
+
+    /** Stages a higher feature level for the next save. */
+    public void noteFeatureLevel(int level) {
+        if (level > noted.featureLevel) {
             SuperblockContent next = noted.next();
             next.featureLevel = level;
-            save(next);
+            noted = next;
         }
     }
 

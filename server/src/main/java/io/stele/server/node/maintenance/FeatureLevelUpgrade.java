@@ -73,7 +73,7 @@ public final class FeatureLevelUpgrade {
     private void followLeader() {
         PeerVersion leader = peers.version(raft.leaderId());
         if (leader != null && leader.diskLevel() <= level.offered()) {
-            level.adopt("the leader", leader.diskLevel());
+            level.request("the leader", leader.diskLevel());
         }
     }
 
@@ -102,8 +102,7 @@ public final class FeatureLevelUpgrade {
         if (target <= current) {
             return 0;
         }
-        level.adopt("the cluster", target);
-        return onAllDisks >= target ? propose(target) : 0;
+        return level.request("the cluster", target) && onAllDisks >= target ? propose(target) : 0;
     }
 
     private int propose(int target) {

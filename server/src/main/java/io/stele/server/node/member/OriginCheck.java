@@ -56,6 +56,7 @@ public final class OriginCheck {
     private final PeerRegistry peers;
     private final Long2ObjectHashMap<Report> reports = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<Refusal> refusals = new Long2ObjectHashMap<>();
+    private ClusterOrigin saved;
     private ClusterOrigin announced;
     private long announcedLeaderTerm;
 
@@ -63,7 +64,8 @@ public final class OriginCheck {
         this.metadata = metadata;
         this.raft = raft;
         this.peers = peers;
-        announced = metadata.origin();
+        saved = metadata.origin();
+        announced = saved;
     }
 
     /** Whether the peer's current process has shown an origin with which this member may work. */
@@ -81,7 +83,10 @@ public final class OriginCheck {
                 && metadata.origin().matches(reports.get(memberId).origin());
     }
 
-    /** Whether Raft may see a message of an admitted peer. A provisional member first saves its leader's origin. */
+    /**
+     * Whether Raft may see a message of an admitted peer. While a provisional member saves its leader's origin, it
+     * answers only heartbeats.
+     */
     public boolean accept(Message message) {
         boolean isFromLeader = message.type() == MessageType.APPEND || message.type() == MessageType.HEARTBEAT;
         if (!metadata.origin().isProvisional()) {
@@ -95,8 +100,8 @@ public final class OriginCheck {
         if (leader.origin().isProvisional() && (leader.leaderTerm() != message.term() || hasCommand(message))) {
             return false; // the message has overtaken the leader's handshake
         }
-        change(leader.origin());
-        return true;
+        stage(leader.origin());
+        return !metadata.hasStagedOrigin() || message.type() == MessageType.HEARTBEAT;
     }
 
     private static boolean hasCommand(Message message) {
@@ -110,8 +115,9 @@ public final class OriginCheck {
 
     /** Settles a new leader's origin when it can. Returns whether the peers need a new handshake at once. */
     boolean advance() {
+        observeSaved();
         if (metadata.origin().isProvisional() && raft.hasCommittedInTerm()) {
-            change(metadata.origin().with(leadsLegacyPeer() ? Status.LEGACY : Status.SETTLED));
+            stage(metadata.origin().with(leadsLegacyPeer() ? Status.LEGACY : Status.SETTLED));
         }
         ClusterOrigin origin = metadata.origin();
         long leaderTerm = origin.isProvisional() && raft.isLeader() ? raft.term() : 0;
@@ -213,11 +219,25 @@ public final class OriginCheck {
         }
     }
 
+    /** One at a time, because the staged origin may be a settled one. */
+    private void stage(ClusterOrigin origin) {
+        if (!metadata.hasStagedOrigin() && !origin.equals(metadata.origin())) {
+            metadata.stageOrigin(origin);
+        }
+    }
+
     private void change(ClusterOrigin origin) {
-        if (origin.equals(metadata.origin())) {
+        metadata.saveOrigin(origin);
+        observeSaved();
+    }
+
+    /** Call before asking about a peer: a staged origin may have become durable, which makes others foreign. */
+    public void observeSaved() {
+        ClusterOrigin origin = metadata.origin();
+        if (origin.equals(saved)) {
             return;
         }
-        metadata.saveOrigin(origin);
+        saved = origin;
         if (!origin.isProvisional()) {
             LOG.info("the cluster's origin is {}", origin);
         }

@@ -17,6 +17,7 @@ public final class MemberLevel {
     private final MemberMetadata metadata;
     private final int supported;
     private final int configuredMax;
+    private int logged;
 
     /**
      * @param supported the highest level that this build understands
@@ -26,6 +27,7 @@ public final class MemberLevel {
         this.metadata = metadata;
         this.supported = supported;
         this.configuredMax = configuredMax;
+        logged = metadata.featureLevel();
     }
 
     /** The highest level that this member agrees to. */
@@ -51,9 +53,22 @@ public final class MemberLevel {
     /** Like {@link #require}, and then records the level durably. */
     public void adopt(String subject, int level) {
         require(subject, level);
-        if (level > onDisk()) {
-            metadata.raiseFeatureLevel(level);
-            LOG.info("the data directory is now at feature level {}; releases below that level cannot open it", level);
+        metadata.raiseFeatureLevel(level);
+        logRise();
+    }
+
+    /** Like {@link #adopt}, without waiting for the disk. Returns whether the level is durable; if not, ask again. */
+    public boolean request(String subject, int level) {
+        require(subject, level);
+        metadata.stageFeatureLevel(level);
+        logRise();
+        return level <= onDisk();
+    }
+
+    private void logRise() {
+        if (onDisk() > logged) {
+            logged = onDisk();
+            LOG.info("the data directory is now at feature level {}; releases below that level cannot open it", logged);
         }
     }
 

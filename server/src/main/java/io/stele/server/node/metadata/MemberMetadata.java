@@ -48,6 +48,14 @@ public final class MemberMetadata implements AutoCloseable {
         }
     }
 
+    public void stageOrigin(ClusterOrigin origin) {
+        superblock.noteOrigin(origin);
+    }
+
+    public boolean hasStagedOrigin() {
+        return superblock.hasNotedOrigin();
+    }
+
     // Term, vote and vote floor
 
     public long term() {
@@ -145,6 +153,10 @@ public final class MemberMetadata implements AutoCloseable {
     /** Call before writing anything of that level. The level never falls. */
     public void raiseFeatureLevel(int level) {
         superblock.raiseFeatureLevel(level);
+    }
+
+    public void stageFeatureLevel(int level) {
+        superblock.noteFeatureLevel(level);
     }
 
     // Incarnations
