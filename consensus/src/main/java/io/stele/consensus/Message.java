@@ -122,10 +122,10 @@ public final class Message {
         return this;
     }
 
-    /** For an incoming APPEND whose entries cannot be taken yet. The leader sends them again. */
-    public void dropEntries() {
-        entryCount = 0;
-        entries.clear();
+    /** For an incoming APPEND whose later entries cannot be taken yet. The leader sends them again. */
+    public void keepEntries(int count) {
+        entryCount = count;
+        entries.cut(count);
     }
 
     public MessageType type() {

@@ -31,7 +31,7 @@ public final class EntryList {
     }
 
     /** Keeps the first entries. */
-    void cut(int newCount) {
+    public void cut(int newCount) {
         assert newCount >= 0 && newCount <= count;
         count = newCount;
     }

@@ -69,6 +69,10 @@ public final class Wal implements AutoCloseable {
     private final RecordBatch copies;
 
     private int tail;
+
+    /** The last segment that had no space for an entry while the next was being prepared. */
+    private long refusingGeneration = -1;
+
     private long digest;
 
     /** Written by the node thread after the bytes, read by the sync thread before it touches them. */
@@ -159,7 +163,23 @@ public final class Wal implements AutoCloseable {
      * {@link #append} need not. False on a full disk, where waiting would not help.
      */
     public boolean awaitsSegment() {
-        return active.capacity() - tail < context.segmentLength() / LAST_PART && pool.isPreparing();
+        boolean isAlmostFull = active.capacity() - tail < context.segmentLength() / LAST_PART;
+        return (isAlmostFull || refusingGeneration == active.generation()) && pool.isPreparing();
+    }
+
+    /**
+     * Whether an entry should be taken now, behind {@code unwrittenBytes} of records that will be appended first. If
+     * not, {@link #append} would have to create a segment that waiting will bring.
+     */
+    public boolean admits(int unwrittenBytes, int length) {
+        if (canAppend(unwrittenBytes + length)) {
+            return true;
+        }
+        if (pool.isPreparing()) {
+            refusingGeneration = active.generation();
+            return false;
+        }
+        return unwrittenBytes == 0; // the disk is full, or the entry is longer than a segment
     }
 
     /**

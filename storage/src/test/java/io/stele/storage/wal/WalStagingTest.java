@@ -137,6 +137,25 @@ final class WalStagingTest {
         assertTrue(wal.canAppend(100));
     }
 
+    @Test
+    void shouldAdmitNoEntryForWhichItWouldCreateASegment() {
+        int unwritten = 0;
+        while (wal.admits(unwritten, 100)) {
+            assertFalse(wal.awaitsSegment());
+            unwritten += WalDescriptor.frameLength(100);
+        }
+        assertTrue(wal.awaitsSegment());
+        long syncs = disk.syncCount();
+        for (; unwritten > 0; unwritten -= WalDescriptor.frameLength(100)) {
+            append(1, accept(100));
+            wal.clearStaged();
+        }
+        assertEquals(syncs, disk.syncCount());
+        assertFalse(wal.admits(0, 100));
+        wal.doWork();
+        assertTrue(wal.admits(0, 100));
+    }
+
     private Payload accept(int length) {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);

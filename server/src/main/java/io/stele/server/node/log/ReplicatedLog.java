@@ -50,6 +50,7 @@ public final class ReplicatedLog {
     private final AuthFloor authFloor;
     private long logEpoch;
     private long fsyncMark;
+    private int reservedBytes;
     private long appendedBytes;
     private long appendedBytesLimit = Long.MAX_VALUE;
 
@@ -112,10 +113,26 @@ public final class ReplicatedLog {
             needed = Math.max(needed, level.of(message.entries().get(i)));
         }
         level.adopt("a log entry", needed);
-        if (message.term() > metadata.term()) {
-            message.dropEntries(); // recovery takes a WAL that is ahead of the superblock's term for damage
+        // Recovery takes a WAL that is ahead of the superblock's term for damage.
+        int offered = message.term() > metadata.term() ? 0 : message.entryCount();
+        int taken = 0;
+        while (taken < offered && reserve(message.entries().get(taken).length())) {
+            taken++;
         }
+        message.keepEntries(taken);
         raft.step(message);
+    }
+
+    /**
+     * Reserves WAL space for an entry of this duty cycle. If false, the entry has to wait: the node thread would
+     * otherwise sync a new segment, and miss heartbeats meanwhile.
+     */
+    public boolean reserve(int length) {
+        if (!wal.admits(reservedBytes, length)) {
+            return false;
+        }
+        reservedBytes += length + ENTRY_OVERHEAD_BYTES;
+        return true;
     }
 
     public void onApplied(long logIndex) {
@@ -274,6 +291,7 @@ public final class ReplicatedLog {
             raft.advance();
             workCount++;
         }
+        reservedBytes = 0;
         return workCount;
     }
 

@@ -52,6 +52,9 @@ final class Proposals {
     private final PrincipalEntry principals = new PrincipalEntry();
     private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
 
+    /** Whether the last request had to wait for the log. Later ones, also forwarded ones, then keep their order. */
+    private boolean isLogBehind;
+
     Proposals(
             StateView state,
             PendingProposals pending,
@@ -92,12 +95,16 @@ final class Proposals {
             responder.fail(request, refusal);
             return;
         }
-        boolean isLogBehind = log.isAheadOfCheckpoint() || log.awaitsSegment();
+        boolean mustWait = mustWait(request);
+        isLogBehind = (isLogBehind && held.isBackPressured())
+                || log.isAheadOfCheckpoint()
+                || log.awaitsSegment()
+                || (!mustWait && !reserve(request));
         if (isLogBehind && request.origin() == Origin.FORWARDED && held.isFull()) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full queue stops clients, but not followers
             return;
         }
-        if (isLogBehind || mustWait(request)) {
+        if (isLogBehind || mustWait) {
             held.holdBackPressured(request, nowNs);
             return;
         }
@@ -113,7 +120,11 @@ final class Proposals {
 
     /** Proposes a request without waiting for its reply; the caller keeps the envelope. */
     boolean tryPropose(Envelope request) {
-        return !log.awaitsOrigin() && refusal(request) == null && append(request) > 0;
+        return !log.awaitsOrigin() && refusal(request) == null && reserve(request) && append(request) > 0;
+    }
+
+    private boolean reserve(Envelope request) {
+        return log.reserve(request.length() + (needsPrincipal(request) ? PrincipalEntry.OVERHEAD_MAX : 0));
     }
 
     /** The client's error for a negative {@link ProposeResult}. */
