@@ -15,6 +15,9 @@ public final class DiskHealth {
     /** A longer gap between two duty cycles is a pause of the process, or a long apply. */
     private static final long GAP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A vote takes two fsyncs, and may wait for another save of the superblock. */
+    private static final int SYNCS_OF_VOTE_MAX = 4;
+
     /** What the next committed entry needs from the page file. */
     public enum ApplyWait {
         NONE,
@@ -62,6 +65,8 @@ public final class DiskHealth {
 
     private void watchVote(long elapsedNs) {
         vote.onElapsed(elapsedNs);
+        // A member that has synced no entry since its start would otherwise pass for one with a fast disk.
+        fsync.expectAtLeast(vote.roundNs() / SYNCS_OF_VOTE_MAX);
         boolean isPending = log.isHardStatePending();
         if (!isPending) {
             vote.onRoundEnded();

@@ -73,6 +73,11 @@ final class DiskWait {
         sinceProgressNs = 0;
     }
 
+    /** Another step has shown that a round would take at least this long. */
+    void expectAtLeast(long durationNs) {
+        usualNs = Math.max(usualNs, durationNs);
+    }
+
     private void forgetSlowRounds() {
         sinceFirstSlowNs = 0;
         sinceLastSlowNs = 0;
