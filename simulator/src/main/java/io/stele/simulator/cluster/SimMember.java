@@ -58,8 +58,8 @@ public final class SimMember {
 
     final List<ConnectedClient> connectedClients = new ArrayList<>();
     final Joining joining;
+    final NodeSettings settings;
     private final ClusterWorld world;
-    private final NodeSettings settings;
     private final int nodeSlot;
     private final int syncSlot;
     private final int checkpointSlot;
@@ -208,6 +208,7 @@ public final class SimMember {
         sleptNs = 0;
         world.log(name + ": boot " + bootNumber + " begins");
         disk.plan(diskFaults);
+        chargedSyncs = disk.syncCount();
         world.onOpening(this);
         Ports ports = world.ports.node(number);
         SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
@@ -253,8 +254,9 @@ public final class SimMember {
         world.scheduler.set(checkpointSlot, nowNs + random.nextLong(PAGES_PERIOD_NS));
         world.scheduler.set(writerSlot, nowNs + WRITER_PERIOD_NS);
         world.scheduler.set(spaceSlot, nowNs);
-        syncingUntilNs.clear();
         begunSyncs.clear();
+        // No thread runs until the syncs of the recovery have returned.
+        List.of(nodeSlot, syncSlot, checkpointSlot, writerSlot, spaceSlot).forEach(slot -> block(slot, blockedNs()));
     }
 
     private PeerLink peers(PeerIdentity identity) {

@@ -2,11 +2,13 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@link ProgressCheck} at the corners of the range of environments, and on seeds that draw their own. */
 class EnvironmentTest {
@@ -29,11 +31,41 @@ class EnvironmentTest {
     void shouldBootstrapWhileAllMembersAreSlow(long syncMs, long roundTripMs) {
         Environment slow = new Environment(syncMs * MS_NS, Environment.ALL, roundTripMs * MS_NS, Environment.ALL);
         Seeds.onQuietClusters(3, world -> {
-            world.environment = slow;
+            slowFromTheStart(world, slow);
             Seeds.bootAll(world, 2 * ProgressCheck.STEPS * (slow.syncNs() + slow.roundTripNs()));
             new ProgressCheck(world, slow).run();
             return true;
         });
+    }
+
+    /** A member that saved the origin or the feature level on its node thread would miss heartbeats. */
+    @ParameterizedTest
+    @ValueSource(longs = {600, 3000})
+    void shouldKeepTheFirstLeaderOfSlowMembers(long syncMs) {
+        long withinNs = 2 * ProgressCheck.STEPS * syncMs * MS_NS;
+        Seeds.onQuietClusters(4, world -> {
+            slowFromTheStart(world, new Environment(syncMs * MS_NS, Environment.ALL, 0, 0));
+            world.members.forEach(SimMember::boot);
+            world.runUntil(
+                    "a commit",
+                    withinNs,
+                    () -> world.leader() != null && world.leader().node().raft().hasCommittedInTerm());
+            long term = world.leader().node().raft().term();
+            Seeds.bootAll(world, withinNs);
+            world.runTo(world.time.nanoTime() + withinNs / 4);
+            world.members.forEach(
+                    member -> assertEquals(term, member.node().raft().term()));
+            return true;
+        });
+    }
+
+    /** With the drawn sizes, a WAL on such disks takes about 1 KB a second, which is less than the writers offer. */
+    private static void slowFromTheStart(ClusterWorld world, Environment slow) {
+        world.environment = slow;
+        for (SimMember member : world.members) {
+            member.settings.segmentBytes = 256 * 1024;
+            member.settings.checkpointBytes = 256 * 1024;
+        }
     }
 
     @Test
