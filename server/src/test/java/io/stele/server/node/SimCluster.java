@@ -73,6 +73,8 @@ public final class SimCluster implements AutoCloseable {
         public int featureLevelMax = FeatureLevel.CURRENT;
 
         /** Its --leader-priority, from its next start. */
+        public int walSegmentBytes = 64 * 1024;
+
         public int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
 
         private long nextFsyncNs;
@@ -136,7 +138,7 @@ public final class SimCluster implements AutoCloseable {
                     .clock(() -> nowNs)
                     .cpuClock(() -> cpuNs)
                     .seed(1000L * incarnation + name.hashCode())
-                    .log(log -> log.segmentLength(64 * 1024)
+                    .log(log -> log.segmentLength(walSegmentBytes)
                             .headerCount(256)
                             .spareSegmentMax(1)
                             .freshBytes(walFreshBytes))

@@ -12,6 +12,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -23,8 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FairShareTest {
     private static final int FLOOD = 1000;
 
+    /** A segment holds a cycle's writes, as in production, so that the WAL does not pace the flood. */
     @AutoClose
-    private final SimCluster cluster = new SimCluster(3);
+    private final SimCluster cluster =
+            new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.walSegmentBytes = 4 * 1024 * 1024);
 
     private final Member leader = cluster.leader();
 
