@@ -18,6 +18,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class LeaderRole {
     private static final int ROUNDS_IN_FLIGHT_MAX = 4;
 
+    /** Only heartbeats carry round trips, disk times and priorities, so appends put one off for at most this long. */
+    private static final int HEARTBEAT_INTERVALS_MAX = 4;
+
     private final RaftState raft;
     private final RaftConfig config;
     private final RaftLog log;
@@ -33,6 +36,8 @@ final class LeaderRole {
     private long confirmedRound;
     private int heartbeatElapsed;
     private int checkElapsed;
+    private long appendedTicks;
+    private long lastIndexAtTick;
 
     LeaderRole(RaftState raft) {
         this.raft = raft;
@@ -155,9 +160,38 @@ final class LeaderRole {
             raft.becomeFollower(raft.term(), 0); // removed, and the leadership transfer has ended
             return;
         }
-        if (heartbeatElapsed >= config.heartbeatTicks()) {
+        if (heartbeatElapsed >= config.heartbeatTicks() && !mayPutOffHeartbeat()) {
             broadcastHeartbeat();
         }
+        lastIndexAtTick = log.lastIndex();
+    }
+
+    /**
+     * Whether an append of the last heartbeat interval does a heartbeat's work. Appends can be held up where heartbeats
+     * are not, so every member must have acknowledged those from before the last tick.
+     */
+    private boolean mayPutOffHeartbeat() {
+        if (raft.ticks() - appendedTicks > config.heartbeatTicks()
+                || heartbeatElapsed >= HEARTBEAT_INTERVALS_MAX * config.heartbeatTicks()
+                || !reads.isEmpty()
+                || transfer.isUnderWay()) {
+            return false;
+        }
+        for (int i = 0; i < progress.count(); i++) {
+            Progress member = progress.at(i);
+            boolean isSettled = member.state() == Progress.State.REPLICATE
+                    && member.match() >= lastIndexAtTick
+                    && member.roundTrip().isMeasured();
+            if (member.memberId() != config.memberId() && !isSettled) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A heartbeat that was put off leaves one interval after the last append, unless its batch has another. */
+    private boolean isHeartbeatOverdue() {
+        return heartbeatElapsed >= config.heartbeatTicks() && raft.ticks() - appendedTicks >= config.heartbeatTicks();
     }
 
     private boolean quorumIsAlive() {
@@ -335,6 +369,7 @@ final class LeaderRole {
         assert raft.role() == Role.LEADER && raft.outbox().isHardStateDurable() : "appends without being elected";
         long logIndex = log.append(raft.term(), type, payload, offset, length);
         window.add(logIndex, length);
+        appendedTicks = raft.ticks();
         replicator.wake();
         raft.trace().onAppend(config.memberId(), logIndex, raft.term());
         return logIndex;
@@ -343,7 +378,7 @@ final class LeaderRole {
     // Outgoing messages
 
     boolean wantsFlush() {
-        return replicator.isAwake() || mayBeginRound();
+        return replicator.isAwake() || mayBeginRound() || isHeartbeatOverdue();
     }
 
     /** Limits the rounds in flight, so that reads arriving meanwhile share the next one. */
@@ -352,7 +387,7 @@ final class LeaderRole {
     }
 
     void flush() {
-        if (mayBeginRound()) {
+        if (mayBeginRound() || isHeartbeatOverdue()) {
             broadcastHeartbeat();
         }
         replicator.flush();

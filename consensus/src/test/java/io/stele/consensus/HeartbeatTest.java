@@ -1,0 +1,62 @@
+package io.stele.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Acknowledged appends stand in for heartbeats. */
+final class HeartbeatTest {
+    private static final int INTERVAL_TICKS = 2;
+    private static final int TICKS = 800;
+
+    private final TimedCluster timed = new TimedCluster(3, 1, new TimedCluster.Pace(100, 100, 0));
+    private final Cluster cluster = timed.cluster();
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20, 50, 80, 100})
+    void shouldReachEachFollowerInEveryIntervalAndSendAHeartbeatInEveryFourth(int writePercent) {
+        int count = countHeartbeats(writePercent, false);
+        assertTrue(count <= TICKS / INTERVAL_TICKS * (100 - writePercent * 0.7) / 100, count + " heartbeats");
+    }
+
+    @Test
+    void shouldSendEveryHeartbeatWhileAFollowerAcknowledgesNothing() {
+        assertEquals(TICKS / INTERVAL_TICKS, countHeartbeats(100, true), 1);
+    }
+
+    private int countHeartbeats(int writePercent, boolean isFollowerDown) {
+        timed.awaitLeader(5000);
+        timed.run(500);
+        TestMember leader = cluster.leader();
+        long follower = leader.id() % 3 + 1;
+        if (isFollowerDown) {
+            cluster.member(follower).crash(0);
+        }
+        Random random = new Random(writePercent);
+        int count = 0;
+        int contactTick = 0;
+        int heartbeatTick = 0;
+        for (int tick = 1; tick <= TICKS; tick++) {
+            leader.raft().tick();
+            if (random.nextInt(100) < writePercent) {
+                leader.propose("x");
+            }
+            cluster.work(leader);
+            for (Packet packet : cluster.inFlight()) {
+                if (packet.to() == follower) {
+                    contactTick = tick;
+                    heartbeatTick = packet.message().type() == MessageType.HEARTBEAT ? tick : heartbeatTick;
+                }
+            }
+            count += heartbeatTick == tick ? 1 : 0;
+            cluster.settle();
+            assertTrue(
+                    tick - contactTick < INTERVAL_TICKS && tick - heartbeatTick < 4 * INTERVAL_TICKS, "tick " + tick);
+        }
+        return count;
+    }
+}
