@@ -36,6 +36,10 @@ import org.slf4j.LoggerFactory;
  *
  * A lagging member responds once it has applied the entry, and not at all if a snapshot took it past that entry. An
  * idle cluster whose members have agreed is not checked.
+ *
+ * <p>Under a steady load the check needs no datagrams of its own. A request leaves with a new commit index, and a
+ * response that agrees leaves with the next acknowledgement. Neither waits for longer than a heartbeat interval, and
+ * nothing waits once a digest differs.
  */
 public final class CorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
@@ -75,10 +79,22 @@ public final class CorruptionCheck {
     private long agreedIndex = NEVER;
     private boolean agreedByAll;
     private long roundCount;
+    private long seenIndex = NEVER;
+
+    /** The last time at which every applied entry was covered by a round. */
+    private long coveredNs;
 
     private long requestedIndex = NEVER;
     private long requestedTerm;
     private long requestedBy;
+    private long requestedLow;
+    private long requestedHigh;
+    private long requestedNs;
+
+    /** A response may wait while this is the durable index. */
+    private long heldAtDurableIndex = NEVER;
+
+    private boolean isRequestNew;
 
     public CorruptionCheck(
             RaftStatus raft,
@@ -95,6 +111,7 @@ public final class CorruptionCheck {
         this.peers = peers;
         this.intervalNs = intervalNs;
         beganNs = nowNs;
+        coveredNs = nowNs;
     }
 
     public int doWork(long nowNs) {
@@ -103,7 +120,9 @@ public final class CorruptionCheck {
             round.close();
             return 0;
         }
-        return raft.isLeader() ? ask(nowNs) : answer();
+        requestedNs = isRequestNew ? nowNs : requestedNs;
+        isRequestNew = false;
+        return raft.isLeader() ? ask(nowNs) : answer(nowNs);
     }
 
     /** A restarted member's state has to be checked again. */
@@ -119,6 +138,10 @@ public final class CorruptionCheck {
     // The leader
 
     private int ask(long nowNs) {
+        coveredNs = seenIndex == round.logIndex() ? nowNs : coveredNs;
+        boolean hasJustApplied = seenIndex != state.machine().appliedIndex();
+        seenIndex = state.machine().appliedIndex();
+        boolean awaitsCommit = !hasJustApplied && seenIndex != round.logIndex() && nowNs - coveredNs < intervalNs;
         Membership membership = raft.membership();
         if (!membership.contains(raft.memberId())) {
             round.close(); // removed, but leading until the transfer ends
@@ -130,7 +153,7 @@ public final class CorruptionCheck {
         if (round.isOpen()) {
             return resume(nowNs);
         }
-        if (nowNs - beganNs < intervalNs || !isDue(nowNs)) {
+        if (nowNs - beganNs < intervalNs || awaitsCommit || !isDue(nowNs)) {
             return 0;
         }
         if (membership.isSoleVoter(raft.memberId()) && membership.learners().length == 0) {
@@ -249,6 +272,7 @@ public final class CorruptionCheck {
         }
         if (round.hasDifference(false)) {
             sendVerdicts();
+            sendProbes(askedNs); // a repeated request is answered at once
         }
     }
 
@@ -271,10 +295,14 @@ public final class CorruptionCheck {
             return; // a fenced member's digest is known to be wrong
         }
         dispute = probe.corrupt() == 1 ? differenceFrom(memberId) : null;
+        heldAtDurableIndex = probe.logIndex() == requestedIndex ? NEVER : raft.durableIndex();
+        isRequestNew = true;
+        requestedLow = probe.digestLow();
+        requestedHigh = probe.digestHigh();
         requestedIndex = probe.logIndex();
         requestedTerm = probe.term();
         requestedBy = memberId;
-        answer();
+        answer(requestedNs);
     }
 
     /** The next leader has to know which members differed, to notice when an operator removes one of them. */
@@ -296,11 +324,14 @@ public final class CorruptionCheck {
         return !raft.isLeader() && raft.leaderId() == memberId && raft.term() == term;
     }
 
-    private int answer() {
+    private int answer(long nowNs) {
         if (requestedIndex == NEVER || state.machine().appliedIndex() < requestedIndex) {
             return 0;
         }
         if (digests.find(requestedIndex)) {
+            if (awaitsAcknowledgement(nowNs)) {
+                return 0;
+            }
             replyEncoder
                     .wrapAndApplyHeader(buffer, 0, headerEncoder)
                     .term(requestedTerm)
@@ -313,6 +344,14 @@ public final class CorruptionCheck {
         }
         requestedIndex = NEVER;
         return 1;
+    }
+
+    private boolean awaitsAcknowledgement(long nowNs) {
+        return digests.low() == requestedLow
+                && digests.high() == requestedHigh
+                && raft.durableIndex() == heldAtDurableIndex
+                && state.machine().appliedIndex() == requestedIndex
+                && nowNs - requestedNs < intervalNs;
     }
 
     public void onVerdict(long memberId, DirectBuffer source, int offset, int length) {
