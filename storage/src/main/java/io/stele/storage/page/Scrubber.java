@@ -12,6 +12,7 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,6 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * has the reader threads read them, and is repeated.
  */
 public final class Scrubber {
+    private static final int JOINED_BYTES_MAX = 128 * 1024;
+
     private final PageStore store;
     private final Pages pages;
     private final SearchKey resumeKey = new SearchKey();
@@ -35,6 +38,12 @@ public final class Scrubber {
     private int treeId;
     private long stepBytes;
     private long budgetLeft;
+
+    /** The neighbouring extents that were last checked together, in this step. */
+    private long joinedStart;
+
+    private long joinedEnd;
+    private boolean isJoinedReadable;
 
     public Scrubber(PageStore store) {
         this.store = store;
@@ -75,6 +84,7 @@ public final class Scrubber {
 
     private void walk() {
         isPassComplete = false;
+        joinedEnd = 0;
         for (; treeId < TREE_COUNT; treeId++) {
             TreeRoot root = store.tree(treeId).root();
             if (root.height > 0 && (budgetLeft <= 0 || !scrub(root.block, root.crc, root.height - 1))) {
@@ -129,7 +139,8 @@ public final class Scrubber {
                     return false;
                 }
                 int length = ValueReference.length(b, p, i);
-                if (!pages.residency().isProbing() || ValueReference.fetch(pages, b, p, i)) {
+                if (!(Page.isExtent(b, p, i) && scrubWithNeighbours(b, p, i))
+                        && (!pages.residency().isProbing() || ValueReference.fetch(pages, b, p, i))) {
                     ValueReference.scrub(pages, b, p, i, value);
                 }
                 stepBytes += length;
@@ -137,6 +148,26 @@ public final class Scrubber {
             }
         }
         return true;
+    }
+
+    /** Asks the kernel about neighbouring extents at once. False if some are not cached or cannot be read. */
+    private boolean scrubWithNeighbours(UnsafeBuffer b, int p, int index) {
+        int ref = ValueReference.offset(b, p, index);
+        long position = ValueReference.extentPosition(b, ref, pages.blockBytes());
+        int length = ValueReference.length(b, p, index);
+        if (position < joinedStart || position + length > joinedEnd) {
+            int joined = ValueReference.joinedLength(pages, b, p, index, JOINED_BYTES_MAX);
+            joinedStart = position;
+            joinedEnd = position + joined;
+            isJoinedReadable = joined > length
+                    && pages.isCached(position, joined)
+                    && store.file().isReadableAt(position, joined);
+        }
+        if (isJoinedReadable) {
+            pages.cache().onHit();
+            pages.readExtent(position, length, b.getInt(ref + PageDescriptor.RUN_CRC), false, value);
+        }
+        return isJoinedReadable;
     }
 
     private void resumeAt(UnsafeBuffer b, int entry) {

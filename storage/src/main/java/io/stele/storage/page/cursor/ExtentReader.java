@@ -1,7 +1,6 @@
 package io.stele.storage.page.cursor;
 
 import io.stele.storage.file.ReadBuffers;
-import io.stele.storage.page.access.Page;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.layout.PageChecksum;
 import io.stele.storage.page.layout.PageDescriptor;
@@ -51,7 +50,7 @@ public final class ExtentReader {
             return pages.readExtent(position, length, crc, false, into);
         }
         if (position < heldStart || position + length > heldEnd) {
-            int joined = joinedLength(b, p, index, position, length);
+            int joined = ValueReference.joinedLength(pages, b, p, index, BUFFER_BYTES);
             fill(position, joined > length && pages.isCached(position, joined) ? joined : length);
         }
         int offset = (int) (position - heldStart);
@@ -59,24 +58,6 @@ public final class ExtentReader {
             throw pages.corrupt((int) (position / pages.blockBytes()), "does not match the checksum of its value");
         }
         return into.wrap(buffer, offset, length);
-    }
-
-    /** The length of an extent with those that follow it in the leaf and in its region, as far as the buffer goes. */
-    private int joinedLength(UnsafeBuffer b, int p, int index, long start, int length) {
-        long limit = start + Math.min(BUFFER_BYTES, pages.regionBytes() - start % pages.regionBytes());
-        long end = start + length;
-        for (int i = index + 1, count = Page.count(b, p); i < count; i++) {
-            if (Page.isExtent(b, p, i)) {
-                int ref = ValueReference.offset(b, p, i);
-                long next = ValueReference.extentPosition(b, ref, pages.blockBytes());
-                long nextEnd = next + b.getInt(ref + PageDescriptor.RUN_LENGTH);
-                if (next < end || next - end >= pages.blockBytes() || nextEnd > limit) {
-                    break;
-                }
-                end = nextEnd;
-            }
-        }
-        return (int) (end - start);
     }
 
     private void fill(long position, int length) {

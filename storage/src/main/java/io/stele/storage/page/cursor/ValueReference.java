@@ -36,6 +36,25 @@ public final class ValueReference {
         return unit * (blockBytes / UNITS_PER_BLOCK);
     }
 
+    /** The length of an extent with those that follow it in the leaf and in its region, up to a limit. */
+    public static int joinedLength(Pages pages, UnsafeBuffer b, int p, int index, int lengthMax) {
+        long start = extentPosition(b, offset(b, p, index), pages.blockBytes());
+        long limit = start + Math.min(lengthMax, pages.regionBytes() - start % pages.regionBytes());
+        long end = start + length(b, p, index);
+        for (int i = index + 1, count = Page.count(b, p); i < count; i++) {
+            if (Page.isExtent(b, p, i)) {
+                int ref = offset(b, p, i);
+                long next = extentPosition(b, ref, pages.blockBytes());
+                long nextEnd = next + b.getInt(ref + RUN_LENGTH);
+                if (next < end || next - end >= pages.blockBytes() || nextEnd > limit) {
+                    break;
+                }
+                end = nextEnd;
+            }
+        }
+        return (int) (end - start);
+    }
+
     public static void pointAtExtent(UnsafeBuffer b, int ref, long position, int blockBytes, long epoch) {
         b.putInt(ref + RUN_BLOCK, (int) (position / blockBytes));
         b.putByte(ref + EXTENT_UNIT, (byte) (position % blockBytes / (blockBytes / UNITS_PER_BLOCK)));
