@@ -101,6 +101,7 @@ public final class Server implements AutoCloseable {
     private final ServerTls tls;
     private final WarmUp warmUp;
     private final AutoCloseable spans;
+    private final ThreadUsage.Source threadUsage;
     private boolean isClosed;
 
     private Server(Launch launch, Node node, NodeThreads threads) {
@@ -115,6 +116,7 @@ public final class Server implements AutoCloseable {
         peers = launch.peers;
         tls = launch.tls;
         spans = launch.spans;
+        threadUsage = launch.threadUsage;
     }
 
     /** Starts a node and returns when it serves. When it cannot, throws with one clear line and leaves nothing open. */
@@ -229,13 +231,13 @@ public final class Server implements AutoCloseable {
         threads.close();
         node.closeCleanly();
         node.close();
-        CloseHelper.closeAll(peers, tls, spans);
+        CloseHelper.closeAll(peers, tls, spans, threadUsage);
         LOG.info("closed data directory {}", config.dataDirectory());
     }
 
     /** Closes everything without a leadership transfer or a checkpoint. */
     void abandon() {
-        CloseHelper.closeAll(warmUp, listeners, removal, threads, node, peers, tls, spans);
+        CloseHelper.closeAll(warmUp, listeners, removal, threads, node, peers, tls, spans, threadUsage);
     }
 
     private static final class Launch {
@@ -244,6 +246,7 @@ public final class Server implements AutoCloseable {
         private final long warmUpTimeoutNs;
         private final LaunchSettings settings;
         private final boolean isScratch;
+        private final ThreadUsage.Source threadUsage = new ThreadUsage.Source();
         private WarmUp warmUp;
         private ServerTls tls;
         private AutoCloseable spans;
@@ -305,7 +308,7 @@ public final class Server implements AutoCloseable {
                     .requestTraces(startTracing(files))
                     .clock(SystemNanoClock.INSTANCE)
                     .cpuClock(cpuClock())
-                    .threadUsage(ThreadUsage::ofCallingThread)
+                    .threadUsage(threadUsage)
                     .seed(new SecureRandom().nextLong());
         }
 

@@ -1,10 +1,14 @@
 package io.stele.server.platform;
 
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,26 +32,47 @@ public record ThreadUsage(long cpuNs, long runQueueNs, long majorFaults, long di
 
     private static final int DIGITS_MAX = 18;
 
-    public static ThreadUsage ofCallingThread() {
-        return read(Path.of("/proc/thread-self"));
-    }
+    /** Reads the usage of the thread that calls it first. It keeps the files open, so each costs one system call. */
+    public static final class Source implements Supplier<ThreadUsage>, AutoCloseable {
+        private final Path thread;
+        private final Map<String, FileChannel> files = new HashMap<>();
+        private final ByteBuffer bytes = ByteBuffer.allocate(TEXT_LENGTH_MAX);
 
-    static ThreadUsage read(Path thread) {
-        String scheduler = text(thread.resolve("schedstat"));
-        return new ThreadUsage(
-                field(scheduler, 0, 0),
-                field(scheduler, 0, 1),
-                fieldAfter(text(thread.resolve("stat")), ")", MAJOR_FAULTS_FIELD),
-                fieldAfter(text(thread.resolve("io")), "read_bytes:", 1));
-    }
+        public Source() {
+            this(Path.of("/proc/thread-self"));
+        }
 
-    private static String text(Path file) {
-        try (InputStream in = new FileInputStream(file.toString())) { // a channel takes twice the system calls
-            byte[] bytes = new byte[TEXT_LENGTH_MAX];
-            return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            LOG.trace("cannot read {}", file, e);
-            return "";
+        Source(Path thread) {
+            this.thread = thread;
+        }
+
+        @Override
+        public ThreadUsage get() {
+            String scheduler = text("schedstat");
+            return new ThreadUsage(
+                    field(scheduler, 0, 0),
+                    field(scheduler, 0, 1),
+                    fieldAfter(text("stat"), ")", MAJOR_FAULTS_FIELD),
+                    fieldAfter(text("io"), "read_bytes:", 1));
+        }
+
+        /** Call it once that thread has ended. */
+        @Override
+        public void close() {
+            CloseHelper.closeAll(files.values());
+        }
+
+        private String text(String name) {
+            try {
+                if (!files.containsKey(name)) {
+                    files.put(name, FileChannel.open(thread.resolve(name)));
+                }
+                files.get(name).read(bytes.clear(), 0);
+                return new String(bytes.array(), 0, bytes.position(), StandardCharsets.ISO_8859_1);
+            } catch (IOException e) {
+                LOG.trace("cannot read {} in {}", name, thread, e);
+                return "";
+            }
         }
     }
 
