@@ -19,6 +19,7 @@ import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -151,7 +152,10 @@ final class TlsHandshake extends ChannelDuplexHandler {
         }
         state = State.NEGOTIATING;
         try {
-            SslHandler handler = point.security().tls().newServerHandler(channel.alloc(), address, queued.peek());
+            TlsContext tls = point.security().tls();
+            SslHandler handler = point.isPeerPort()
+                    ? tls.newPeerHandler(channel.alloc())
+                    : tls.newServerHandler(channel.alloc(), address, queued.peek());
             handler.setHandshakeTimeoutMillis(0);
             channel.pipeline().addAfter(context.name(), null, new HeldReads()).addAfter(context.name(), null, handler);
         } catch (TlsException e) {
@@ -173,6 +177,9 @@ final class TlsHandshake extends ChannelDuplexHandler {
         TlsSettings settings = tls.settings();
         try {
             List<X509Certificate> chain = settings.requiresClientCertificate() ? clientChain() : List.of();
+            if (point.isPeerPort() && !chain.isEmpty()) {
+                tls.verifyPeer(chain);
+            }
             ChannelCaller.onHandshake(
                     channel, settings.clientCertAuth() ? Certificates.commonName(chain.get(0)) : "", chain);
             acceptor.watchForRevocation(channel, tls);
@@ -181,7 +188,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
             } else {
                 handOver();
             }
-        } catch (SSLPeerUnverifiedException | TlsException | RejectedExecutionException e) {
+        } catch (SSLPeerUnverifiedException | CertificateException | TlsException | RejectedExecutionException e) {
             onFailure(e);
         }
     }

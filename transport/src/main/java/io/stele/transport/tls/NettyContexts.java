@@ -2,6 +2,7 @@ package io.stele.transport.tls;
 
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.SslContext;
@@ -9,10 +10,14 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 
 /** Builds Netty's contexts for one generation of certificates, each on first use. */
 final class NettyContexts {
@@ -27,6 +32,7 @@ final class NettyContexts {
     private final boolean isNative;
     private SslContext server;
     private SslContext jdkServer;
+    private SslContext peerServer;
     private SslContext client;
 
     /** The identities may be null. {@code known}: all own and CA certificates. */
@@ -69,6 +75,39 @@ final class NettyContexts {
         return jdkServer;
     }
 
+    /**
+     * The JDK's TLS without Netty's builder, which tests itself by loading all of Bouncy Castle and so takes a fifth of
+     * a member's start. Unlike the other contexts, it does not verify the certificate of a resumed session.
+     */
+    synchronized SslContext peerServer() {
+        if (peerServer == null) {
+            SSLContext context = jdkContext(serverIdentity, check);
+            context.getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
+            context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
+            peerServer = new JdkSslContext(
+                    context,
+                    false,
+                    policy.suites(),
+                    SupportedCipherSuiteFilter.INSTANCE,
+                    alpn("h2", "http/1.1"),
+                    clientAuth(),
+                    policy.protocols().toArray(String[]::new),
+                    false);
+        }
+        return peerServer;
+    }
+
+    /** The identity may be null. */
+    static SSLContext jdkContext(Identity identity, CertificateCheck check) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(identity == null ? null : new KeyManager[] {identity}, new TrustManager[] {check}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
+        }
+    }
+
     synchronized SslContext client() {
         if (client == null) {
             SslContextBuilder builder = clientBuilder();
@@ -88,9 +127,13 @@ final class NettyContexts {
     private SslContext buildServer(boolean useNative) {
         return build(
                 SslContextBuilder.forServer(keys(serverIdentity, useNative))
-                        .clientAuth(settings.requiresClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                        .clientAuth(clientAuth())
                         .applicationProtocolConfig(alpn("h2", "http/1.1")),
                 useNative);
+    }
+
+    private ClientAuth clientAuth() {
+        return settings.requiresClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE;
     }
 
     private SslContextBuilder clientBuilder() {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +16,8 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 
 /**
  * The certificates, keys, CA bundle and revocation lists of one end, kept current with their files. The files are read
@@ -81,7 +79,11 @@ public final class TlsContext {
         // Renegotiation would run a handshake on the node thread. BoringSSL refuses it; the JDK has only this switch.
         System.getProperties().putIfAbsent(REJECT_RENEGOTIATION, "true");
         TlsContext context = new TlsContext(settings, provider, true, listener);
-        context.contexts.server();
+        if (provider == TlsProvider.JDK) {
+            context.contexts.peerServer();
+        } else {
+            context.contexts.server();
+        }
         return context;
     }
 
@@ -127,6 +129,17 @@ public final class TlsContext {
         return handler;
     }
 
+    /** For a peer port. A session may be resumed, so the caller must {@link #verifyPeer} before it reads anything. */
+    public SslHandler newPeerHandler(ByteBufAllocator allocator) {
+        reload();
+        return contexts.peerServer().newHandler(allocator);
+    }
+
+    /** Verifies the certificates of a connection from {@link #newPeerHandler}. */
+    public void verifyPeer(List<X509Certificate> chain) throws CertificateException {
+        check.resumeClientTrusted(chain.toArray(X509Certificate[]::new), null);
+    }
+
     /** Verifies that the server's certificate is valid for {@code host}. */
     public SslHandler newClientHandler(ByteBufAllocator allocator, String host, int port) {
         reload();
@@ -142,14 +155,7 @@ public final class TlsContext {
     /** A new context, with the client certificate that is current now and the JDK's versions and cipher suites. */
     public SSLContext jdkClientContext() {
         reload();
-        Identity presented = presentedToServers();
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(presented == null ? null : new KeyManager[] {presented}, new TrustManager[] {check}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
-        }
+        return NettyContexts.jdkContext(presentedToServers(), check);
     }
 
     /** Makes a full handshake over a connected socket, within its read timeout. Closing the result closes it. */

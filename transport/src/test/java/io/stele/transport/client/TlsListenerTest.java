@@ -2,6 +2,7 @@ package io.stele.transport.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -164,6 +165,22 @@ class TlsListenerTest {
         assertTrue(fixture.connect(1, old).closed.contains("no cipher suite in common"));
         assertTrue(fixture.connect(2, old).closed.contains("no TLS version in common"));
         fixture.awaitLog("no TLS version in common");
+    }
+
+    @Test
+    void shouldVerifyAResumedSessionOnAPeerPort() {
+        CertificateFiles member = ca.issue("member", "127.0.0.1");
+        context.address(
+                ANY_PORT,
+                PortUse.MEMBERS,
+                List.of(),
+                security(TlsProvider.JDK, ca.settings(server).crlFile(ca.revoke())));
+        fixture = new TlsFixture(context);
+        TlsContext resuming = as(member);
+        assertNotNull(fixture.connect(resuming).connection);
+        ca.revoke(member);
+        assertNull(fixture.connect(resuming).connection);
+        fixture.awaitLog("TLS handshake failed");
     }
 
     /** GHSA-3wh4-j44w-pg92. */
