@@ -47,11 +47,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 public final class NettyClientLink implements ClientLink, LocalLink {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
-    /**
-     * The time that a driven loop spends on tasks at once. Each new connection is a task, and a burst of them must not
-     * starve existing connections or the thread's other work.
-     */
-    private static final long TASKS_NS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+
     /** A connection with an empty queue may always queue a reply of this length. */
     private static final int SMALL_REPLY_LENGTH = 4 * 1024;
 
@@ -64,6 +60,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final SharedPool sharedPool;
     private final NetworkThreads threads;
     private final ManualIoEventLoop drivenLoop;
+    private final DrivenLoop driver;
     /** The link's own loops, then those of in-process clients. */
     private volatile NetworkLoop[] loops;
 
@@ -116,6 +113,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         ingress = new Ingress(
                 ClientLinkContext.RING_CAPACITY, ClientLinkContext.LONG_FRAME_BYTES_MAX, context.localAllocator);
         drivenLoop = context.driven ? threads.drivenLoop() : null;
+        driver = context.driven ? new DrivenLoop(drivenLoop) : null;
         NetworkLoop[] own = new NetworkLoop[context.loopCount];
         if (context.driven) {
             own[0] = new NetworkLoop(this, drivenLoop, false);
@@ -286,7 +284,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     public int poll(ClientHandler handler, int limit) {
         if (drivenLoop != null) {
             own();
-            drivenLoop.runNow(TASKS_NS_MAX);
+            driver.poll();
         }
         int count = ingress.poll(handler, limit);
         for (NetworkLoop loop : loops) {
@@ -298,13 +296,12 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** Driven links only: waits for network events, a {@link #wakeup} or the timeout. */
     public void await(long timeoutNs) {
         own();
-        drivenLoop.run(timeoutNs, TASKS_NS_MAX);
+        driver.await(timeoutNs);
     }
 
     /** Driven links only: ends an {@link #await}; from any thread. */
     public void wakeup() {
-        // Use a task: the loop's own wakeup() is lost if it comes just before the wait begins.
-        drivenLoop.execute(() -> {});
+        driver.wake();
     }
 
     /**

@@ -1,0 +1,65 @@
+package io.stele.transport.client;
+
+import io.netty.channel.ManualIoEventLoop;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs an event loop on the node thread. A node that was woken runs a few duty cycles and waits again. That wait
+ * reports whatever has arrived meanwhile, so those cycles do not ask the kernel. A node that stays busy asks in each.
+ */
+final class DrivenLoop {
+    static final int SKIPS_MAX = 8;
+
+    private static final long SKIP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /**
+     * The time that is spent on tasks at once. Each new connection is a task, and a burst of them must not starve
+     * existing connections or the thread's other work.
+     */
+    private static final long TASKS_NS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final ManualIoEventLoop loop;
+
+    /** A poll may run the task of a wake-up after the duty cycle has looked for the work that it announces. */
+    private boolean isWoken;
+
+    private final Runnable wakeTask = this::onWake;
+    private int skipsLeft;
+    private long askedNs;
+
+    DrivenLoop(ManualIoEventLoop loop) {
+        this.loop = loop;
+    }
+
+    void poll() {
+        if (skipsLeft > 0) {
+            skipsLeft--;
+            long nowNs = System.nanoTime();
+            if (nowNs - askedNs < SKIP_NS_MAX) {
+                loop.runNonBlockingTasks(TASKS_NS_MAX);
+                return;
+            }
+            askedNs = nowNs;
+        }
+        loop.runNow(TASKS_NS_MAX);
+    }
+
+    /** Does not wait if there was a {@link #wake} since the last call. */
+    void await(long timeoutNs) {
+        if (!isWoken) {
+            loop.run(timeoutNs, TASKS_NS_MAX);
+            skipsLeft = SKIPS_MAX;
+            askedNs = System.nanoTime();
+        }
+        isWoken = false;
+    }
+
+    /** Any thread. Uses a task, because the loop's own wake-up is lost if it comes just before the wait begins. */
+    void wake() {
+        loop.execute(wakeTask);
+    }
+
+    private void onWake() {
+        isWoken = true;
+    }
+}
