@@ -34,11 +34,13 @@ public final class NodeSleep {
             // The callback may run only on the node thread, so just wake that thread, which polls peers every cycle.
             peers.watchWith((channel, onPacket) -> link.watch(channel, idle::endSleep));
         }
+        peers.wakeWith(idle::endSleep);
     }
 
     private void await(long timeoutNs, PeerSockets peers) {
+        long beganNs = System.nanoTime();
         link.await(timeoutNs);
-        peers.onWaited();
+        peers.onWaited(System.nanoTime() - beganNs);
     }
 
     private void wake() {

@@ -6,6 +6,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.platform.LinuxMemory;
 import io.stele.server.platform.PeerBuffers;
+import io.stele.server.platform.SpareCores;
 import io.stele.transport.peer.AeronPeerLink;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -80,6 +81,7 @@ public final class PeerNetwork implements AutoCloseable {
                 .listensAlone(cluster.existing())
                 .frameLengthMax(FRAME_LENGTH_MAX)
                 .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)
+                .spareCore(SpareCores.exist())
                 .sockets(sockets)
                 .offload(new LinuxUdpOffload())
                 .info(LOG::info)

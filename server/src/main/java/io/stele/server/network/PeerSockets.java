@@ -1,15 +1,20 @@
 package io.stele.server.network;
 
 import io.stele.transport.peer.SocketWatcher;
+import java.lang.invoke.VarHandle;
 import java.nio.channels.DatagramChannel;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Connects the peer transport's sockets to the watcher that wakes the node thread, in whichever order they appear.
  * Thread-safe, because a transport with its own thread opens and closes sockets there.
  */
 final class PeerSockets implements SocketWatcher {
+    /** A shorter wait has probably found its packet waiting, and others may be queued behind that. */
+    private static final long SLEEP_NS_MIN = TimeUnit.MICROSECONDS.toNanos(50);
+
     /** Sockets that have no watcher yet, with their callbacks. */
     private final Map<DatagramChannel, Runnable> waiting = new LinkedHashMap<>();
 
@@ -21,6 +26,9 @@ final class PeerSockets implements SocketWatcher {
     /** Node thread only. */
     private boolean hasWaited;
 
+    private boolean hasJustSlept;
+    private volatile Runnable waker = () -> {};
+
     @Override
     public synchronized Runnable watch(DatagramChannel channel, Runnable onPacket) {
         if (watcher == null) {
@@ -31,8 +39,26 @@ final class PeerSockets implements SocketWatcher {
         return () -> end(channel);
     }
 
-    void onWaited() {
+    void wakeWith(Runnable value) {
+        waker = value;
+    }
+
+    @Override
+    public void wake() {
+        VarHandle.fullFence(); // Aeron publishes a frame with a release store
+        waker.run();
+    }
+
+    void onWaited(long waitedNs) {
         hasWaited = true;
+        hasJustSlept = waitedNs >= SLEEP_NS_MIN;
+    }
+
+    @Override
+    public boolean takeHasJustSlept() {
+        boolean result = hasJustSlept;
+        hasJustSlept = false;
+        return result;
     }
 
     @Override

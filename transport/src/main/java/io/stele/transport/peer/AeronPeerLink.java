@@ -25,7 +25,7 @@ import org.agrona.collections.LongHashSet;
  *
  * <p>Each pair of members has one stream per {@link StreamKind} and direction. Every frame names its sender, so source
  * addresses and the order of joining do not matter. The media driver runs inside {@link #poll} and {@link #flush}, on
- * the polling thread, unless it is configured with its own thread.
+ * the polling thread, unless it spins on its own thread or {@link LinkLoad} has given it one.
  *
  * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. The {@link
  * DatagramLayer} authenticates each datagram, Aeron's control frames included. From feature level 4 it encrypts them
@@ -46,6 +46,12 @@ public final class AeronPeerLink implements PeerLink {
 
     private static final long LAUNCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The driver's files are checked this often, and whenever a stream has used up a part of its reserve. */
+    private static final long FILES_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A driver thread is woken after about this many polled bytes, to tell their senders that the window has moved. */
+    private static final int UNREPORTED_BYTES_MAX = 64 * 1024;
+
     private record Peer(PeerRoute route, PeerKeys keys, KeyRenewal renewal) {}
 
     private record Destination(long memberId, InetSocketAddress address) {}
@@ -64,6 +70,7 @@ public final class AeronPeerLink implements PeerLink {
     private final DatagramLayer datagrams;
     private final Consumer<InetSocketAddress> absences = this::onAbsent;
     private final BufferBacking backing;
+    private final LinkLoad load = new LinkLoad();
     private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
     private final List<Peer> inOrder = new ArrayList<>();
     private PeerDriver driver;
@@ -77,6 +84,8 @@ public final class AeronPeerLink implements PeerLink {
     private long nextLookNs;
     private long nextReadAllNs;
     private long nextLaunchNs;
+    private long nextFilesCheckNs;
+    private long unreportedBytes;
     private int streamsOpened;
 
     /**
@@ -110,6 +119,7 @@ public final class AeronPeerLink implements PeerLink {
         listeners.advertise(context.advertise);
         nextCareNs = context.clock.nanoTime();
         nextLookNs = nextCareNs;
+        nextFilesCheckNs = nextCareNs;
         nextReadAllNs = nextCareNs;
     }
 
@@ -285,17 +295,11 @@ public final class AeronPeerLink implements PeerLink {
         if (driver == null && (isClosed || !isWanted || nowNs - nextLaunchNs < 0 || !launchAgain())) {
             return 0;
         }
-        int workCount = 0;
-        // Arrivals are not reported during the long work in which only URGENT frames are polled.
-        if (!datagrams.reads().isWatched() || last == StreamKind.URGENT) {
-            workCount = drive(SocketReads.Scope.ALL);
-        } else if (nowNs - nextReadAllNs >= 0) {
-            workCount = drive(datagrams.reads().takePeriodicScope(context.sockets.takeHasWaited()));
-        } else if (hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0) {
-            workCount = drive(SocketReads.Scope.NOTIFIED);
-        }
+        load.onCycle();
+        int workCount = driver.hasThread() ? driver.pollClient() : driveIfDue(last);
         handler = newHandler;
-        workCount += listeners.poll(last, limit);
+        int fragmentCount = listeners.poll(last, limit);
+        workCount += fragmentCount;
         speaking = null;
         throwFailure();
         reportRejectedAsDuplicate(newHandler);
@@ -310,14 +314,33 @@ public final class AeronPeerLink implements PeerLink {
             hasUnflushed |= pieces > 0;
             workCount += pieces;
         }
+        if (driver.hasThread()) {
+            unreportedBytes += (long) fragmentCount * context.pathMtu;
+            hasUnflushed |= unreportedBytes >= UNREPORTED_BYTES_MAX;
+            flush();
+        }
         maintain();
         return workCount;
+    }
+
+    private int driveIfDue(StreamKind last) {
+        // Arrivals are not reported during the long work in which only URGENT frames are polled.
+        if (!datagrams.reads().isWatched() || last == StreamKind.URGENT) {
+            return drive(SocketReads.Scope.ALL);
+        }
+        if (context.sockets.takeHasJustSlept() && hasArrivals()) {
+            return drive(SocketReads.Scope.NOTIFIED_ONCE);
+        }
+        if (nowNs - nextReadAllNs >= 0) {
+            return drive(datagrams.reads().takePeriodicScope(context.sockets.takeHasWaited()));
+        }
+        return hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0 ? drive(SocketReads.Scope.NOTIFIED) : 0;
     }
 
     private int drive(SocketReads.Scope scope) {
         hasUnflushed = false;
         nextLookNs = nowNs + LOOK_INTERVAL_NS;
-        if (scope != SocketReads.Scope.NOTIFIED) {
+        if (scope == SocketReads.Scope.ALL || scope == SocketReads.Scope.UNWATCHED) {
             nextReadAllNs = nowNs + READ_ALL_INTERVAL_NS;
         }
         int workCount = driver.drive(scope);
@@ -327,7 +350,11 @@ public final class AeronPeerLink implements PeerLink {
 
     @Override
     public boolean hasArrivals() {
-        return hasMoreWork || datagrams.reads().hasArrivals();
+        return !hasDriverThread() && (hasMoreWork || datagrams.reads().hasArrivals());
+    }
+
+    boolean hasDriverThread() {
+        return driver != null && driver.hasThread();
     }
 
     private void onAbsent(InetSocketAddress address) {
@@ -362,6 +389,7 @@ public final class AeronPeerLink implements PeerLink {
             return; // after a handler's failure, frames are dropped as the network might
         }
         speaking = (Image) header.context();
+        load.add(length);
         try {
             authenticator.onPiece(buffer, offset, length, nowNs, handler);
         } catch (AeronException e) {
@@ -454,10 +482,21 @@ public final class AeronPeerLink implements PeerLink {
         }
         listeners.onTick(nowNs);
         backing.onTick(inOrder.size());
+        if (load.onTick() && context.hasSpareCore) {
+            driver.startThread(context.sockets::wake);
+        } else {
+            driver.endThread();
+        }
     }
 
     /** Restarts the driver if it needs that; returns whether there is one. */
     private boolean ensureDriver() {
+        if (nowNs - nextFilesCheckNs < 0
+                && !backing.needsSpace()
+                && !driver.aeron().isClosed()) {
+            return true;
+        }
+        nextFilesCheckNs = nowNs + FILES_INTERVAL_NS;
         if (driver.isDead()) {
             context.log.accept("the peer transport stopped, or its buffers in " + context.directory
                     + " were deleted; restarting it");
@@ -501,6 +540,7 @@ public final class AeronPeerLink implements PeerLink {
         int result = peer.route.stream(streamKind).send(buffer, offset, length);
         if (result == SendResult.QUEUED) {
             counters.onSent(length);
+            load.add(length);
             hasUnflushed = true;
         } else if (result == SendResult.BACK_PRESSURED) {
             counters.onBackPressured();
@@ -522,7 +562,11 @@ public final class AeronPeerLink implements PeerLink {
             for (int i = 0; i < inOrder.size(); i++) {
                 inOrder.get(i).route.resume();
             }
-            if (datagrams.reads().isWatched()) {
+            if (driver.hasThread()) {
+                hasUnflushed = false;
+                unreportedBytes = 0;
+                driver.wakeThread();
+            } else if (datagrams.reads().isWatched()) {
                 hasUnflushed = false;
                 hasMoreWork |= driver.drive(SocketReads.Scope.NONE) >= PeerDriver.ROUNDS_MAX;
             } else {

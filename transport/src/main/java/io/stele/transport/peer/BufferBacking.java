@@ -72,6 +72,16 @@ final class BufferBacking {
         }
     }
 
+    /** Whether a stream is new, or has moved into its reserve since the last tick. */
+    boolean needsSpace() {
+        for (int i = 0; i < buffers.size(); i++) {
+            if ((buffers.get(i).position.getAsLong() & -STEP_BYTES) != buffers.get(i).reservedAt) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void onTick(int peerCount) {
         boolean mayAllocate = buffers.size() <= peerCount * STREAMS_PER_PEER_MAX;
         for (int i = buffers.size() - 1; i >= 0; i--) {

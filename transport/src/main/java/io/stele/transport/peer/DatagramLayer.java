@@ -32,6 +32,11 @@ final class DatagramLayer {
     private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
             new ManyToOneConcurrentArrayQueue<>(ABSENCES_MAX);
     private volatile DatagramPeer[] peers = {};
+    private final List<Watch> watches = new ArrayList<>();
+
+    /** Null while the context's watcher has the sockets. */
+    private DriverThread thread;
+
     private boolean hasReceived;
     private boolean hasLoggedFallback;
 
@@ -95,12 +100,23 @@ final class DatagramLayer {
 
     /** Watches a socket for arrivals. Returns a task that must run before the socket is closed. */
     Runnable watch(DatagramChannel socket, SocketReads.Socket state) {
-        Runnable end = context.sockets.watch(socket, state::onArrival);
+        Watch watch = new Watch(socket, state);
+        watch.begin();
+        watches.add(watch);
         return () -> {
-            if (socket.isOpen()) { // closing the driver closes every endpoint a second time
-                end.run();
+            if (watches.remove(watch)) { // closing the driver closes every endpoint a second time
+                watch.end.run();
             }
         };
+    }
+
+    /** Moves the sockets to a thread that is about to start, or with null back from one that has ended. */
+    void watchOn(DriverThread newThread) {
+        thread = newThread;
+        for (Watch watch : watches) {
+            watch.end.run();
+            watch.begin();
+        }
     }
 
     void add(PeerSendEndpoint sender) {
@@ -166,9 +182,29 @@ final class DatagramLayer {
     /** A host has reported that no process listens at the address. */
     void onAbsent(InetSocketAddress address) {
         absences.offer(address);
+        if (thread != null) {
+            context.sockets.wake();
+        }
     }
 
     int drainAbsences(Consumer<InetSocketAddress> consumer) {
         return absences.drain(consumer);
+    }
+
+    private final class Watch {
+        private final DatagramChannel socket;
+        private final SocketReads.Socket state;
+        private Runnable end;
+
+        Watch(DatagramChannel socket, SocketReads.Socket state) {
+            this.socket = socket;
+            this.state = state;
+        }
+
+        void begin() {
+            end = thread == null
+                    ? context.sockets.watch(socket, state::onArrival)
+                    : thread.watch(socket, state::onReadable);
+        }
     }
 }

@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.IdleStrategy;
@@ -75,12 +77,21 @@ final class PeerDriver implements AutoCloseable {
     private final AgentInvoker driverInvoker;
     private final AgentInvoker clientInvoker;
 
-    private PeerDriver(Path directory, DatagramLayer layer, MediaDriver driver, Aeron aeron) {
+    /** Null while the polling thread runs the driver, or the driver spins. */
+    private DriverThread thread;
+
+    private PeerDriver(Path directory, DatagramLayer layer, MediaDriver driver, Aeron.Context clientContext) {
         this.directory = directory;
         this.layer = layer;
         this.driver = driver;
-        this.aeron = aeron;
+
         driverInvoker = driver.sharedAgentInvoker();
+        if (driverInvoker != null) {
+            AgentInvoker commands = new AgentInvoker(clientContext.errorHandler(), null, new CommandAgent());
+            commands.start();
+            clientContext.driverAgentInvoker(commands);
+        }
+        aeron = Aeron.connect(clientContext);
         clientInvoker = aeron.conductorAgentInvoker();
     }
 
@@ -120,10 +131,8 @@ final class PeerDriver implements AutoCloseable {
                     .publicationErrorFrameHandler(refusals)
                     .driverTimeoutMs(TIMEOUT_MS) // the driver's heartbeat looks stale right after a process pause
                     .useConductorAgentInvoker(true);
-            if (!context.dedicated) {
-                clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
-            }
-            return new PeerDriver(context.directory, layer, driver, Aeron.connect(clientContext));
+
+            return new PeerDriver(context.directory, layer, driver, clientContext);
         } catch (RuntimeException e) {
             CloseHelper.close(driver);
             delete(context.directory);
@@ -244,6 +253,61 @@ final class PeerDriver implements AutoCloseable {
         return aeron;
     }
 
+    boolean hasThread() {
+        return thread != null;
+    }
+
+    /** Hands the driver to a {@link DriverThread}. If the host refuses one, the polling thread keeps the driver. */
+    void startThread(Runnable wakePoller) {
+        if (thread != null || driverInvoker == null) {
+            return;
+        }
+        try {
+            thread = new DriverThread(this::runCycle, wakePoller);
+            layer.watchOn(thread);
+            thread.start();
+        } catch (IOException | OutOfMemoryError e) {
+            endThread();
+            driver.context().errorHandler().onError(e);
+        }
+    }
+
+    /** Takes the driver back, and throws what it has thrown on the other thread. */
+    void endThread() {
+        DriverThread ending = thread;
+        if (ending != null) {
+            thread = null;
+            CloseHelper.close(ending);
+            layer.watchOn(null);
+            if (ending.failure() != null) {
+                LangUtil.rethrowUnchecked(ending.failure());
+            }
+        }
+    }
+
+    private boolean runCycle() {
+        layer.reads().beginRun(SocketReads.Scope.NOTIFIED);
+        try {
+            boolean isBusy = driverInvoker.invoke() > 0;
+            return layer.afterCycle() || isBusy;
+        } finally {
+            layer.reads().endRun();
+        }
+    }
+
+    /** Frames were offered, or so many were taken that a window may have opened. */
+    void wakeThread() {
+        thread.wake();
+    }
+
+    /** Stands in for {@link #drive} while the driver has a thread. */
+    int pollClient() {
+        if (thread.failure() != null) {
+            endThread();
+        }
+        return clientInvoker.invoke();
+    }
+
     /** Moves packets and returns the work count. {@link #ROUNDS_MAX} or more means that work may remain. */
     int drive(SocketReads.Scope scope) {
         layer.reads().beginRun(driverInvoker == null ? null : scope);
@@ -278,7 +342,21 @@ final class PeerDriver implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.closeAll(aeron, driver, () -> delete(directory));
+        CloseHelper.closeAll(this::endThread, aeron, driver, () -> delete(directory));
+    }
+
+    /** Aeron's client runs this while it waits for the answer to a command, which is rare. */
+    private final class CommandAgent implements Agent {
+        @Override
+        public int doWork() {
+            endThread();
+            return driverInvoker.invoke();
+        }
+
+        @Override
+        public String roleName() {
+            return "peer-commands";
+        }
     }
 
     /** For a driver with a thread of its own, which calls this after each duty cycle. */

@@ -29,6 +29,7 @@ public final class PeerLinkContext {
     int pathMtu = PATH_MTU_DEFAULT;
     int frameLengthMax = 16 * 1024 * 1024;
     boolean dedicated;
+    boolean hasSpareCore;
     /** How long a stream, and the frames in it, outlive its last packet. */
     long livenessNs = TimeUnit.SECONDS.toNanos(1); // tests raise it
 
@@ -114,6 +115,12 @@ public final class PeerLinkContext {
     /** Whether the network has a thread of its own, which spins; else the polling thread drives it. */
     public PeerLinkContext dedicated(boolean value) {
         dedicated = value;
+        return this;
+    }
+
+    /** Whether another thread moves and encrypts the datagrams under load. {@link #dedicated} takes precedence. */
+    public PeerLinkContext spareCore(boolean value) {
+        hasSpareCore = value;
         return this;
     }
 

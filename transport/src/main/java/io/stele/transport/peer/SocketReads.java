@@ -4,7 +4,7 @@ package io.stele.transport.peer;
  * Decides which of the media driver's socket reads reach the kernel. The driver reads every socket in each duty cycle,
  * so most of its system calls would find nothing.
  *
- * <p>Where the driver has a thread of its own, every read passes.
+ * <p>Where the driver spins on a thread of its own, every read passes.
  */
 final class SocketReads {
     /** The sockets that a run of the driver reads, each until it is empty once. */
@@ -12,6 +12,8 @@ final class SocketReads {
         NONE,
         /** Those at which the {@link SocketWatcher} has seen a packet arrive. */
         NOTIFIED,
+        /** The same, but only once: see {@link SocketWatcher#takeHasJustSlept}. */
+        NOTIFIED_ONCE,
         /** Also those at which it has never seen one, because it may be unable to watch them. */
         UNWATCHED,
         ALL
@@ -37,8 +39,13 @@ final class SocketReads {
         }
 
         void onRead(boolean wasEmpty) {
-            isEmpty = wasEmpty;
+            isEmpty = wasEmpty || (scope == Scope.NOTIFIED_ONCE && wasNotified);
             emptyInRun = wasEmpty ? run : -1;
+        }
+
+        /** A report of the {@link DriverThread}, which says nothing about the polling thread's watcher. */
+        void onReadable() {
+            isEmpty = false;
         }
 
         void onArrival() {

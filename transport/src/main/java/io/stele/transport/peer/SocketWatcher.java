@@ -13,6 +13,17 @@ public interface SocketWatcher {
      */
     Runnable watch(DatagramChannel channel, Runnable onPacket);
 
+    /** Any thread. Wakes the polling thread, while another thread reads the sockets. */
+    default void wake() {}
+
+    /**
+     * Whether the latest reports have ended a sleep of the polling thread, so that a socket is unlikely to hold a
+     * second datagram. A watcher that returns true must report a socket again for as long as it holds one.
+     */
+    default boolean takeHasJustSlept() {
+        return false;
+    }
+
     /** Whether the polling thread has waited on the sockets since the last call, so that all arrivals were reported. */
     default boolean takeHasWaited() {
         return false;

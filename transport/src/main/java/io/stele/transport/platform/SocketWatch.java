@@ -5,6 +5,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
+import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.nio.NioIoHandle;
@@ -31,8 +32,9 @@ public final class SocketWatch {
         if (descriptor < 0 || !loop.isCompatible(EpollWatch.class)) {
             return () -> {};
         }
-        // Edge-triggered, because the socket's owner may leave datagrams unread for a while.
-        EpollIoOps interest = EpollIoOps.EPOLLIN.with(EpollIoOps.EPOLLET);
+        // A loop with a thread of its own would spin until the socket's owner has read it, so it is edge-triggered.
+        EpollIoOps interest =
+                loop instanceof ManualIoEventLoop ? EpollIoOps.EPOLLIN : EpollIoOps.EPOLLIN.with(EpollIoOps.EPOLLET);
         return register(loop, channel, new EpollWatch(descriptor, onReadable), interest);
     }
 

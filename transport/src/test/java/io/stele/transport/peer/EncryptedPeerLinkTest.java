@@ -19,6 +19,7 @@ import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,7 @@ class EncryptedPeerLinkTest {
     private long lastBootId;
     private boolean authenticatesDatagrams = true;
     private boolean encryptsDatagrams;
+    private boolean hasSpareCore;
     private long livenessNs = TimeUnit.SECONDS.toNanos(10);
 
     @BeforeEach
@@ -232,6 +234,45 @@ class EncryptedPeerLinkTest {
             return older.received.events.contains("1: secret");
         });
         assertFalse(older.tap.hasSeen("secret"));
+    }
+
+    @Test
+    void shouldLoseNoFrameAndRepeatNoNonceWhileTheDriverChangesThreads() throws IOException {
+        encryptsDatagrams = true;
+        hasSpareCore = true;
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, true);
+        awaitEncryptedDatagrams(one, two);
+        Random random = new Random(5);
+        two.tap.lose(() -> random.nextInt(300) == 0);
+
+        loadUntilBothHaveThreads(one, two);
+        skippedNs.addAndGet(SessionKeys.REKEY_AGE_NS);
+        deliverBurst(one, two);
+        one.link.addPeer(3, new PeerAddress(HOST, freePort())); // a command takes the driver back
+        assertFalse(one.link.hasDriverThread());
+        loadUntilBothHaveThreads(two, one);
+        until(() -> !one.link.hasDriverThread() && !two.link.hasDriverThread());
+        deliver(one, two, "secret");
+        loadUntilBothHaveThreads(one, two); // and close them in that state
+
+        List<ByteBuffer> nonces = two.tap.relayed().stream()
+                .filter(bytes ->
+                        bytes[AuthenticatedDatagramDescriptor.MARKER_OFFSET] == EncryptedDatagramDescriptor.MARKER)
+                .map(bytes -> ByteBuffer.wrap(Arrays.copyOf(bytes, EncryptedDatagramDescriptor.HEADER_LENGTH))
+                        .putShort(EncryptedDatagramDescriptor.LENGTH_OFFSET, (short) 0))
+                .toList();
+        assertTrue(nonces.size() > 1000);
+        assertEquals(nonces.size(), nonces.stream().distinct().count());
+        assertEquals(0, two.link.counters().streamResets());
+        assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret"));
+    }
+
+    private void loadUntilBothHaveThreads(Member from, Member to) throws IOException {
+        while (!from.link.hasDriverThread() || !to.link.hasDriverThread()) {
+            deliver(from, to, "secret".repeat(50_000));
+        }
     }
 
     private void awaitEncryptedDatagrams(Member one, Member two) throws IOException {
@@ -425,6 +466,7 @@ class EncryptedPeerLinkTest {
                     .listen(List.of(new PeerAddress(HOST, udpPort)))
                     .directory(directory.resolve("aeron-" + lastBootId))
                     .inMemory(true)
+                    .spareCore(hasSpareCore)
                     .dialer(new PeerDialer(tls))
                     .offload(new LinuxUdpOffload())
                     .log(warnings::add);

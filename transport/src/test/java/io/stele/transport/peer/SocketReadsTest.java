@@ -40,6 +40,16 @@ class SocketReadsTest {
         assertFalse(first.mayRead());
     }
 
+    @Test
+    void shouldReadOnceForEachReportAfterASleep() {
+        first.onArrival();
+        reads.beginRun(SocketReads.Scope.NOTIFIED_ONCE);
+        first.onRead(false);
+        second.onRead(false);
+        assertFalse(first.mayRead());
+        assertTrue(second.mayRead(), "nothing would report its next datagram");
+    }
+
     /** A packet at the second socket is never reported, and one at the first only while the watcher runs. */
     @Test
     void shouldFindUnreportedPacketsWithoutReadingSocketsKnownToBeEmpty() {
