@@ -11,6 +11,7 @@ import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
+import io.stele.storage.page.ExtentCopy;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.SplitValue;
@@ -260,6 +261,10 @@ public final class KeySpace {
         int valueLength = revisions.foundValueLength() - (pair.valueOffset() - pair.slice.offset());
         reply.measured()
                 .addPair(pair.keyLength(), valueLength, pair.createRevision(), main, pair.version(), pair.lease());
+    }
+
+    ExtentCopy newCopy() {
+        return new ExtentCopy(store);
     }
 
     /** The content of a version that must exist. */

@@ -64,6 +64,11 @@ public final class MeasuredRead implements SlicedRead {
     }
 
     @Override
+    public boolean canLeaveGaps() {
+        return isMeasured && read.canLeaveGaps();
+    }
+
+    @Override
     public boolean isDone() {
         return read.isDone();
     }

@@ -261,6 +261,11 @@ public final class RangeScan implements SlicedRead {
         return state == State.DONE;
     }
 
+    @Override
+    public boolean canLeaveGaps() {
+        return !query.keysOnly && (state == State.ROWS || state == State.SORTED);
+    }
+
     public long correlationId() {
         return query.correlationId;
     }
@@ -395,7 +400,15 @@ public final class RangeScan implements SlicedRead {
         if (query.keysOnly) {
             reply.keyOnly(heldKey, 0, heldKeyLength, held.createRevision, held.modRevision, held.version, held.lease);
         } else {
-            space.writePair(held.modRevision, held.modSubRevision, reply);
+            writePair(held.modRevision, held.modSubRevision, reply);
+        }
+    }
+
+    private void writePair(long main, int sub, ReplyEncoder reply) {
+        if (reply.gaps == null) {
+            space.writePair(main, sub, reply);
+        } else {
+            reply.gaps.writePair(main, sub);
         }
     }
 
@@ -459,7 +472,7 @@ public final class RangeScan implements SlicedRead {
                         content.version(),
                         query.omitsLease() ? 0 : content.lease());
             } else {
-                space.writePair(main, sub, reply);
+                writePair(main, sub, reply);
             }
         }
         if (sortedPosition >= total) {

@@ -93,7 +93,10 @@ public final class ReplyEncoder {
     private final EnumMap<ApiError, byte[]> errorTexts = new EnumMap<>(ApiError.class);
 
     final ReplyOutline sources = new ReplyOutline();
-    final List<CutValues.Value> longValues = new ArrayList<>();
+    List<CutValues.Value> longValues = new ArrayList<>();
+
+    /** While not null, a range leaves its long values to this. */
+    ValueGaps gaps;
 
     private MutableDirectBuffer buffer = new ExpandableDirectByteBuffer(FIRST_LENGTH);
     private int position;
@@ -123,6 +126,20 @@ public final class ReplyEncoder {
         measured = null;
         sources.clear();
         longValues.clear();
+        gaps = null;
+    }
+
+    /** Exchanges the slices of two encoders without copying them. */
+    public void swapSlice(ReplyEncoder other) {
+        MutableDirectBuffer ownBuffer = buffer;
+        int ownPosition = position;
+        List<CutValues.Value> ownValues = longValues;
+        buffer = other.buffer;
+        position = other.position;
+        longValues = other.longValues;
+        other.buffer = ownBuffer;
+        other.position = ownPosition;
+        other.longValues = ownValues;
     }
 
     /** The term that replies carry from now on. */
@@ -512,15 +529,34 @@ public final class ReplyEncoder {
 
     /** A pair whose content lies in the page store. */
     void keyValue(RevisionView content, long modRevision, int sub) {
+        int length = content.valueLength();
+        keyAndGap(content, length, modRevision, sub);
+        buffer.putBytes(position - length, content.buffer(), content.valueOffset(), length);
+    }
+
+    /** Where the value of the next pair will begin. */
+    int nextValueOffset(int keyLength) {
+        return position
+                + MessageHeaderEncoder.ENCODED_LENGTH
+                + KeyValueEncoder.BLOCK_LENGTH
+                + KeyValueEncoder.keyHeaderLength()
+                + keyLength
+                + KeyValueEncoder.valueHeaderLength();
+    }
+
+    /** A pair with room for its value, which the caller fills. */
+    void keyAndGap(RevisionView content, int valueLength, long modRevision, int sub) {
         keyValue.wrapAndApplyHeader(buffer, position, header);
         keyValue.createRevision(content.createRevision()).modRevision(modRevision);
         keyValue.version(content.version()).lease(content.lease());
         keyValue.putKey(content.buffer(), content.keyOffset(), content.keyLength());
-        keyValue.putValue(content.buffer(), content.valueOffset(), content.valueLength());
-        if (content.valueLength() > CutFrameDescriptor.WHOLE_VALUE_LENGTH_MAX) {
-            longValues.add(new CutValues.Value(position, keyValue.limit(), content.valueLength(), modRevision, sub));
+        buffer.putInt(keyValue.limit(), valueLength, KeyValueEncoder.BYTE_ORDER);
+        int end = nextValueOffset(content.keyLength()) + valueLength;
+        buffer.checkLimit(end);
+        if (valueLength > CutFrameDescriptor.WHOLE_VALUE_LENGTH_MAX) {
+            longValues.add(new CutValues.Value(position, end, valueLength, modRevision, sub));
         }
-        position = keyValue.limit();
+        position = end;
     }
 
     /** A pair without its value. */

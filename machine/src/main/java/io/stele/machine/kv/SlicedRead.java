@@ -34,6 +34,11 @@ public interface SlicedRead extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** Whether its slices can leave {@link ValueGaps}. */
+    default boolean canLeaveGaps() {
+        return false;
+    }
+
     /** Whether it keeps freed pages from being reused. */
     default boolean pinsPages() {
         return false;

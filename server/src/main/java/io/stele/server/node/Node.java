@@ -163,6 +163,11 @@ public final class Node implements AutoCloseable {
         state.readers(readers);
     }
 
+    /** Has the readers also copy the values of a long range, where a slice has this many bytes of them. */
+    public void copyOnReaders(int lengthMin) {
+        pipeline.copyOnReaders(lengthMin);
+    }
+
     /** Null without continuous backup. */
     public BackupAgent backupAgent() {
         return backupAgent;

@@ -6,6 +6,7 @@ import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.agent.ReaderThreads;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupThread;
+import io.stele.server.platform.SpareCores;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -22,6 +23,9 @@ public final class NodeThreads implements AutoCloseable {
 
     private static final long BACKGROUND_YIELD_NS = 0;
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Copying less takes the node no longer than waking a reader thread. */
+    private static final int COPIED_LENGTH_MIN = 32 * 1024;
 
     /** Keeps a failed agent from running again on half-updated state. */
     private final class Guarded implements Agent {
@@ -102,6 +106,9 @@ public final class NodeThreads implements AutoCloseable {
         }
         ReaderThreads readers = new ReaderThreads(nodeIdle, failStop);
         node.readers(readers);
+        if (SpareCores.exist()) {
+            node.copyOnReaders(COPIED_LENGTH_MIN);
+        }
         ends.addFirst(readers);
         start(node.syncAgent(), dedicated ? new BusySpinIdleStrategy() : syncIdle, syncWaker);
         start(node.checkpointAgent(), checkpointIdle, checkpointIdle);

@@ -75,6 +75,7 @@ public final class PageStore implements AutoCloseable {
     private final LeafRotation rotation;
     private final FrozenEpochs frozen = new FrozenEpochs();
     private boolean isReclaiming;
+    private long movedExtentCount;
     private DirtyBlocks dirty;
     private MetaPage durable;
     private Checkpoint running;
@@ -501,6 +502,7 @@ public final class PageStore implements AutoCloseable {
     void writeExtent(long position, SplitValue value) {
         int length = value.length();
         mutatedInEpoch = true;
+        movedExtentCount += isReclaiming ? 1 : 0;
         values.take(position, length);
         try {
             valueWriter.write(position, value);
@@ -512,6 +514,11 @@ public final class PageStore implements AutoCloseable {
         int count = (int) ((position + length - 1) / blockBytes) + 1 - block;
         onWritten(block, count, DiskWrites.Cause.VALUES);
         verified.add(block, count);
+    }
+
+    /** Counts the values that {@link #reclaim} has given a new extent. */
+    long movedExtentCount() {
+        return movedExtentCount;
     }
 
     void noteMutation() {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads that read blocks into the page cache, and wake the node after each read. They start when they are needed
- * and end when they are idle, so a warm member has none.
+ * The threads that read blocks into the page cache or values into replies, and wake the node after each read. They
+ * start when they are needed and end when they are idle.
  *
  * <p>Starting a thread takes milliseconds on a busy host. So, unlike with a {@code ThreadPoolExecutor}, the node starts
  * only the first one, and a reader that takes the last free thread starts the next.

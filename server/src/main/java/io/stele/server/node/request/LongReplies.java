@@ -47,6 +47,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * expanded from the history. A leader sends the outline to the follower that forwarded the request, so a slow client
  * holds back nothing on other members.
  *
+ * <p>With spare cores and several open replies, the node only finds the pairs of a range's slice, and a reader thread
+ * copies and verifies their long values meanwhile. A single reply would just wait for that thread.
+ *
  * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to {@link SpaceClaims}
  * and to {@link WaitingReads}, after the {@link ReaderTimeouts}.
  */
@@ -106,6 +109,11 @@ final class LongReplies {
     private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
+    private final SliceBuffers sliceBuffers = new SliceBuffers();
+
+    /** The least bytes of a slice's values that go to a reader thread; 0 if none do. */
+    private int copiedLengthMin;
+
     private int openCount;
     private long checkedNs;
 
@@ -120,6 +128,10 @@ final class LongReplies {
         unreadResponses = connections.memory().account(MemoryBudget.Use.UNREAD_RESPONSES);
         waiting = new WaitingReads(responder);
         checkedNs = time.nanoTime();
+    }
+
+    void copyOnReaders(int lengthMin) {
+        copiedLengthMin = lengthMin;
     }
 
     WaitingReads waiting() {
@@ -365,6 +377,9 @@ final class LongReplies {
             end(turn, first, ApiError.CANCELLED);
             return 1;
         }
+        if (first.state() == State.COPYING) { // it keeps its place, so a connection holds one buffer, and not for long
+            return first.fetch.isWaiting() ? 0 : sendCopied(turn, first);
+        }
         if (!hasRoom(first)) {
             if (nowNs - turn.servedNs < ReaderTimeouts.STALLED_NS) {
                 return 0;
@@ -392,6 +407,11 @@ final class LongReplies {
         if (!reply.source().fetch(reply.fetch, bytes)) {
             return reply.fetch.isWaiting() ? 1 : 0; // a probe that has missed took time too
         }
+        SliceBuffers.Slot slot =
+                mayCopyOnReader(reply) ? sliceBuffers.take(state.machine().reads(), responder.raftTerm()) : null;
+        if (slot != null) {
+            return beginCopy(turn, reply, slot, bytes);
+        }
         boolean hasMore = reply.source().next(responder.beginReply(), bytes) || reply.continuesAfterValues();
         long grownBytes = countSortedRows();
         reply.sortedBytes += grownBytes;
@@ -408,6 +428,45 @@ final class LongReplies {
                 responder.limits().onReached(Limit.SORTED_KEYS);
             }
             remove(turn, reply);
+        }
+        return 1;
+    }
+
+    /** While the store is cold, the reader threads wait for the disk. */
+    private boolean mayCopyOnReader(LongReply reply) {
+        return copiedLengthMin > 0
+                && turns.size() > 1
+                && reply.kind == Kind.READ
+                && reply.state() == State.SENDING
+                && reply.read().canLeaveGaps()
+                && !state.machine().isCold();
+    }
+
+    private int beginCopy(Turn turn, LongReply reply, SliceBuffers.Slot slot, int bytes) {
+        reply.beginCopy(slot);
+        turn.replies.addFirst(turn.replies.pollLast());
+        responder.beginReply();
+        slot.hasMore = reply.read().next(slot.frame, bytes);
+        responder.sendPart(reply.request()); // sends nothing, and charges the time to the client
+        if (slot.gaps.length() < copiedLengthMin) {
+            return sendCopied(turn, reply);
+        }
+        slot.gaps.start(reply.fetch);
+        return 1;
+    }
+
+    private int sendCopied(Turn turn, LongReply reply) {
+        ReplyEncoder shared = responder.beginReply();
+        SliceBuffers.Slot slot = reply.endCopy();
+        turn.replies.add(turn.replies.poll());
+        shared.swapSlice(slot.frame);
+        try {
+            if (!onSlice(reply, slot.hasMore)) {
+                remove(turn, reply);
+            }
+        } finally {
+            shared.swapSlice(slot.frame);
+            slot.release();
         }
         return 1;
     }
