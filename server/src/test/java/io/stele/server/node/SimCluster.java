@@ -72,9 +72,9 @@ public final class SimCluster implements AutoCloseable {
         /** Its --feature-level-max, from its next start. */
         public int featureLevelMax = FeatureLevel.CURRENT;
 
-        /** Its --leader-priority, from its next start. */
         public int walSegmentBytes = 64 * 1024;
 
+        /** Its --leader-priority, from its next start. */
         public int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
 
         private long nextFsyncNs;
