@@ -228,7 +228,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                 channel,
                 method,
                 request,
-                new JsonCall(channel, headers, methods.counts(method), methods.isTracing()),
+                new JsonCall(channel, headers, method, methods),
                 reservation,
                 () -> done(channel));
         current = sink;
@@ -287,11 +287,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         WebSocketSink<Q, R> sink = new WebSocketSink<>(
-                channel,
-                method,
-                new JsonCall(channel, headers, methods.counts(method), methods.isTracing()),
-                reservation,
-                reading);
+                channel, method, new JsonCall(channel, headers, method, methods), reservation, reading);
         current = sink;
         GatedFrames frames = new GatedFrames(held, reading, sink);
         channel.pipeline()

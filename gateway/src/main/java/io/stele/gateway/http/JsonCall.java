@@ -6,6 +6,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.stele.gateway.call.CallCounts;
 import io.stele.gateway.call.Callers;
+import io.stele.gateway.call.Method;
+import io.stele.gateway.call.MethodTable;
 import io.stele.transport.ApiError;
 import io.stele.transport.TraceParent;
 import io.stele.transport.client.Caller;
@@ -15,7 +17,7 @@ import java.util.List;
 /**
  * The identity, metadata and counters of one v3 call over JSON or WebSocket.
  *
- * <p>As in etcd, only a token names the user here. Browsers present their client certificate for any site's request.
+ * <p>As in etcd, only a token names the user here. {@link BrowserCertificate} has the reasons, and one exception.
  */
 final class JsonCall {
     private static final String METADATA = "Grpc-Metadata-";
@@ -28,14 +30,17 @@ final class JsonCall {
     private final CallCounts counts;
     private final long startedNs;
 
-    JsonCall(Channel channel, HttpHeaders headers, CallCounts counts, boolean isTracing) {
+    JsonCall(Channel channel, HttpHeaders headers, Method<?, ?> method, MethodTable methods) {
         this.channel = channel;
         this.headers = headers;
-        this.counts = counts;
-        TraceParent trace = isTracing
+        counts = methods.counts(method);
+        TraceParent trace = methods.isTracing()
                 ? TraceParent.parse(headers.get(TraceParent.HEADER, metadata(TraceParent.HEADER)), traceStates())
                 : null;
-        caller = Callers.withoutCertificate(channel, credentials(headers)).withTrace(trace);
+        Caller untraced = BrowserCertificate.appliesTo(channel, headers, method)
+                ? Callers.of(channel, credentials(headers))
+                : Callers.withoutCertificate(channel, credentials(headers));
+        caller = untraced.withTrace(trace);
         startedNs = counts.onStarted(metadata("client-api-version"));
     }
 

@@ -14,10 +14,12 @@ import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -121,6 +123,8 @@ final class HostCredentialCommands {
             description = "Issue or renew a client's certificate, with a context for stelectl. Creates the"
                     + " user if it does not exist.")
     static final class ClientCertificate implements Callable<Integer> {
+        private static final int PASSWORD_BYTES = 12;
+
         @Parameters(paramLabel = "USER", description = "The user, which becomes the certificate's common name.")
         private String user;
 
@@ -143,6 +147,11 @@ final class HostCredentialCommands {
                 defaultValue = "8760h",
                 description = "Lifetime of the certificate (default: ${DEFAULT-VALUE}).")
         private String validity;
+
+        @Option(
+                names = "--browser",
+                description = "Instead, write ca.crt and USER.p12, with which a web browser signs in to /ui.")
+        private boolean isForBrowser;
 
         @Mixin
         private HostFile file;
@@ -170,18 +179,37 @@ final class HostCredentialCommands {
             SystemUser caller = SystemUser.behindSudo();
             (caller == null ? Owner.CALLER : caller.owner()).createDirectories(directory, Owner.PRIVATE_DIRECTORY);
             Owner owner = Owner.of(directory);
-            CertificateFiles names = new CertificateFiles(Path.of(user + ".crt"), Path.of(user + ".key"));
-            CertificateFiles files =
-                    new CertificateFiles(directory.resolve(names.certFile()), directory.resolve(names.keyFile()));
-            X509Certificate issued = ClusterCa.load(host.directory()).issueClient(files, owner, user, lifetime);
             owner.write(
                     directory.resolve("ca.crt"),
                     Files.readString(host.directory().caCertificate()),
                     Owner.PUBLIC);
+            if (isForBrowser) {
+                issueForBrowser(host, directory, owner, lifetime);
+                return 0;
+            }
+            CertificateFiles names = new CertificateFiles(Path.of(user + ".crt"), Path.of(user + ".key"));
+            CertificateFiles files =
+                    new CertificateFiles(directory.resolve(names.certFile()), directory.resolve(names.keyFile()));
+            X509Certificate issued = ClusterCa.load(host.directory()).issueClient(files, owner, user, lifetime);
             Contexts.write(directory.resolve("context"), owner, endpoints, Path.of("ca.crt"), names);
             file.print("Wrote " + files.certFile() + ", valid until "
                     + issued.getNotAfter().toInstant() + ", with its key, ca.crt and context.");
             return 0;
+        }
+
+        private void issueForBrowser(Host host, Path directory, Owner owner, Duration lifetime) throws IOException {
+            byte[] random = new byte[PASSWORD_BYTES];
+            new SecureRandom().nextBytes(random);
+            String password = HexFormat.of().formatHex(random);
+            Path bundle = directory.resolve(user + ".p12");
+            X509Certificate issued = ClusterCa.load(host.directory())
+                    .issueBrowser(bundle, owner, user, lifetime, password.toCharArray());
+            file.print("Wrote a browser certificate, valid until "
+                    + issued.getNotAfter().toInstant() + ".");
+            file.print("1. In the browser's certificate settings, trust " + directory.resolve("ca.crt")
+                    + " as an authority.");
+            file.print("2. Import " + bundle + " as your certificate, with the password " + password);
+            file.print("3. Open " + host.clientUrl() + "/ui");
         }
     }
 }

@@ -8,11 +8,13 @@ import io.stele.transport.tls.CertificateSigner;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
 import io.stele.transport.tls.TlsException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -99,10 +101,37 @@ public final class ClusterCa {
     /** Under the same CA it keeps the key, so that a running client never sees a pair that does not match. */
     public X509Certificate issueClient(CertificateFiles files, Owner owner, String user, Duration validity)
             throws IOException {
+        checkClientName(user);
+        return issue(files, owner, user, List.of(), Instant.now(), validity);
+    }
+
+    /** Writes a PKCS #12 file with a new key, which browsers can import. */
+    public X509Certificate issueBrowser(Path file, Owner owner, String user, Duration validity, char[] password)
+            throws IOException {
+        checkClientName(user);
+        KeyPair keys = CertificateSigner.newKeys();
+        Instant now = Instant.now();
+        X509Certificate issued = new CertificateSigner(certificate, key)
+                .sign(CertificateSigner.Use.BROWSER, user, List.of(), keys.getPublic(), now, now.plus(validity));
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        try {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            // Browsers want different names for the certificates of different users and clusters.
+            String alias = user + " at " + Certificates.commonName(certificate);
+            store.setKeyEntry(alias, keys.getPrivate(), password, new X509Certificate[] {issued});
+            store.store(content, password);
+        } catch (GeneralSecurityException e) {
+            throw new TlsException("cannot encode " + file + ": " + e.getMessage(), e);
+        }
+        owner.write(file, content.toByteArray(), Owner.PRIVATE);
+        return issued;
+    }
+
+    private static void checkClientName(String user) {
         if (user.equals(MEMBER_NAME)) {
             throw new ConfigException("the name " + MEMBER_NAME + " is reserved for members");
         }
-        return issue(files, owner, user, List.of(), Instant.now(), validity);
     }
 
     /** Renews the host's two certificates where necessary. The member's keeps the names that it has. */

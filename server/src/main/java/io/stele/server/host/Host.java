@@ -39,7 +39,7 @@ public record Host(ServerConfig config, HostDirectory directory, Duration certif
     }
 
     /** An advertised URL of this member itself, with TLS if there is one. */
-    ListenUrl clientUrl() {
+    public ListenUrl clientUrl() {
         List<ListenUrl> urls = config.advertiseClientUrls();
         return urls.stream()
                 .filter(url -> url.scheme() == ListenUrl.Scheme.HTTPS)

@@ -45,13 +45,17 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
 
     /** Replaces a file, atomically and durably. */
     public void write(Path file, String text, String mode) throws IOException {
+        write(file, text.getBytes(UTF_8), mode);
+    }
+
+    void write(Path file, byte[] content, String mode) throws IOException {
         Path partial = file.resolveSibling("." + UUID.randomUUID() + ".partial");
         try {
             try (FileChannel channel = FileChannel.open(
                     partial,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                     PrivateFiles.fileMode(partial))) {
-                ByteBuffer bytes = UTF_8.encode(text);
+                ByteBuffer bytes = ByteBuffer.wrap(content);
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
                 }

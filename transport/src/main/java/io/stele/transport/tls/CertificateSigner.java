@@ -47,7 +47,9 @@ public final class CertificateSigner {
     public enum Use {
         AUTHORITY,
         SERVER_AND_CLIENT,
-        CLIENT
+        CLIENT,
+        /** A client for which {@link Certificates#isForBrowser} holds. */
+        BROWSER
     }
 
     private final X500Name issuer;
@@ -55,7 +57,7 @@ public final class CertificateSigner {
 
     /** For an issuer whose own certificate this class makes. */
     public CertificateSigner(String commonName, KeyPair keys) {
-        issuer = subject(commonName);
+        issuer = subject(Use.AUTHORITY, commonName);
         this.keys = keys;
     }
 
@@ -83,7 +85,7 @@ public final class CertificateSigner {
                 new BigInteger(SERIAL_BITS, new SecureRandom()),
                 Date.from(Collections.min(List.of(now, notAfter)).minus(CLOCK_SKEW)),
                 Date.from(notAfter),
-                subject(commonName),
+                subject(use, commonName),
                 key);
         try {
             JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
@@ -101,7 +103,7 @@ public final class CertificateSigner {
                 builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
             }
             if (!isCa) {
-                KeyPurposeId[] purposes = use == Use.CLIENT
+                KeyPurposeId[] purposes = use != Use.SERVER_AND_CLIENT
                         ? new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth}
                         : new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
                 builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
@@ -128,8 +130,11 @@ public final class CertificateSigner {
         return new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate());
     }
 
-    private static X500Name subject(String commonName) {
+    private static X500Name subject(Use use, String commonName) {
         X500NameBuilder builder = new X500NameBuilder().addRDN(BCStyle.O, "stele");
+        if (use == Use.BROWSER) {
+            builder.addRDN(BCStyle.OU, Certificates.BROWSER_UNIT);
+        }
         return commonName.isEmpty()
                 ? builder.build()
                 : builder.addRDN(BCStyle.CN, commonName).build();

@@ -23,6 +23,9 @@ import javax.naming.ldap.Rdn;
 
 /** The names and dates in a certificate. As in etcd, only subject alternative names identify a host, never the CN. */
 public final class Certificates {
+    /** The organizational unit (OU) of a certificate that signs its user in to the key browser. */
+    static final String BROWSER_UNIT = "stele-browser";
+
     private Certificates() {}
 
     public static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
@@ -43,10 +46,18 @@ public final class Certificates {
 
     /** The subject's most specific common name; empty if it has none. */
     public static String commonName(X509Certificate certificate) {
+        return lastInSubject(certificate, "CN");
+    }
+
+    public static boolean isForBrowser(X509Certificate certificate) {
+        return lastInSubject(certificate, "OU").equals(BROWSER_UNIT);
+    }
+
+    private static String lastInSubject(X509Certificate certificate, String type) {
         try {
             String name = "";
             for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                Attribute attribute = rdn.toAttributes().get("CN");
+                Attribute attribute = rdn.toAttributes().get(type);
                 if (attribute != null && attribute.get() instanceof String text) {
                     name = text;
                 }
