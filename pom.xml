@@ -59,6 +59,7 @@
     <gson.version>2.14.0</gson.version><!-- the version that grpc-java brings -->
     <tink.version>1.15.0</tink.version><!-- 1.16 needs protobuf 4 -->
     <aws.version>2.59.7</aws.version>
+    <jsdiff.version>5.1.0</jsdiff.version>
     <uplot.version>1.6.30</uplot.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bouncycastle.version>1.87</bouncycastle.version>

@@ -4,5 +4,5 @@ const globals = require('globals');
 
 module.exports = [
   js.configs.recommended,
-  {languageOptions: {sourceType: 'module', globals: {...globals.browser, uPlot: 'readonly'}}},
+  {languageOptions: {sourceType: 'module', globals: {...globals.browser, Diff: 'readonly', uPlot: 'readonly'}}},
 ];

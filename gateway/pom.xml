@@ -71,6 +71,13 @@
       <version>${uplot.version}</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- Differences between versions in the key browser. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>diff</artifactId>
+      <version>${jsdiff.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- For tracing. Optional, because they would change the telemetry of an application that embeds a server. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>

@@ -49,7 +49,7 @@ final class Pages {
         } else if (path.equals("/metrics")) {
             new MetricsPage(calls.get(), context, methods, health).answer(call);
         } else {
-            new StatusPage(calls.get(), version, call, isMetricsListener).answer();
+            new StatusPage(calls.get(), context, call, isMetricsListener).answer();
         }
     }
 

@@ -17,3 +17,5 @@ export function age(ms) {
   const [length, unit] = [[86400e3, 'd'], [3600e3, 'h'], [60e3, 'min']].find(([min]) => ms >= 2 * min) ?? [1e3, 's'];
   return `${Math.floor(ms / length)} ${unit}`;
 }
+
+export const ttl = lease => lease.ttl < 0 ? 'ended' : `${age(lease.ttl * 1000)} of ${age(lease.granted * 1000)}`;

@@ -1,10 +1,12 @@
-// Polls /ui/data and renders it. Text from the cluster enters the page only as text nodes.
+// The Status view: polls /ui/data and renders it.
 
 import {Charts, STAGE_COLORS} from './charts.js';
+import {badge, byId, element, fill as update, muted, table as grid} from './dom.js';
 import {age, bytes, clock, count, duration} from './format.js';
+import {keepCurrent} from './live.js';
+import {asUser, connection, request, withTimeout} from './session.js';
 
 const POLL_MS = 1000;
-const TIMEOUT_MS = 10000;
 const TOP_ROWS = 5;
 const BACKUP_LAG_MS_MAX = 10_000;
 const NO_LEADER = '0';
@@ -13,49 +15,26 @@ const ALARM_ADVICE = {
   CORRUPT: 'its data failed a consistency check. See its log.',
 };
 
-const byId = id => document.getElementById(id);
-
-/** The Authorization header. It is never stored, so reloading the page signs out. */
-let authorization = null;
 let charts = null;
 let updatedMs = null;
 
-function element(tag, properties, ...children) {
-  const made = Object.assign(document.createElement(tag), properties);
-  made.append(...children);
-  return made;
-}
-
-const badge = (kind, text) => element('span', {className: `badge ${kind}`}, text);
-const muted = text => element('span', {className: 'muted'}, text);
-
-/** Replaces a section's content unless it is unchanged or holds text that the user has selected. */
+/** Leaves a section alone while it holds text that the user has selected. */
 function fill(id, ...children) {
-  const section = byId(id);
-  const next = section.cloneNode(false);
-  next.append(...children);
   const selection = getSelection();
-  if (!section.isEqualNode(next) && (selection.isCollapsed || !section.contains(selection.anchorNode))) {
-    section.replaceChildren(...next.childNodes);
-  }
+  if (selection.isCollapsed || !byId(id).contains(selection.anchorNode)) update(id, children);
 }
 
-function table(headings, rows) {
-  if (rows.length === 0) return muted('None since this member started.');
-  const row = (tag, cells) => element('tr', {}, ...cells.map(cell => element(tag, {}, cell)));
-  return element('table', {},
-    element('thead', {}, row('th', headings)), element('tbody', {}, ...rows.map(cells => row('td', cells))));
-}
+const table = (headings, rows) => rows.length === 0 ? muted('None since this member started.') : grid(headings, rows);
 
 const memberName = (data, id) => id === NO_LEADER ? 'none' : data.members.find(member => member.id === id)?.name || id;
 const newestFirst = events => [...events].sort((a, b) => a.ageMs - b.ageMs);
 const parseAlarm = error => /memberID:(\d+)\s+alarm:(\w+)/.exec(error);
 
-function showHealth(kind, label, problems) {
+export function showHealth(kind, label, problems) {
   byId('health').className = `badge ${kind}`;
   fill('health', label);
   fill('problems', ...problems.map(text => element('p', {className: kind}, text)));
-  document.title = `${label} · Stele`;
+  if (label) document.title = `${label} · Stele`;
 }
 
 function explain(data, error) {
@@ -119,13 +98,13 @@ function statusLink(member) {
 }
 
 function memberRow(data, member) {
-  const connection = member.active ? badge('good', 'connected') : badge('bad', 'unreachable');
+  const state = member.active ? badge('good', 'connected') : badge('bad', 'unreachable');
   const role = member.learner ? 'learner' : 'follower';
   return [
     member.name || muted('not started'),
     element('code', {}, member.id),
     member.id === data.leaderId ? badge('leader', 'leader') : role,
-    member.id === data.memberId ? muted('this member') : connection,
+    member.id === data.memberId ? muted('this member') : state,
     // A leader knows nothing about a member's log until that member has replied in this term.
     member.lag > 0 && member.matchIndex === 0 ? muted('unknown') : count(member.lag < 0 ? null : member.lag),
     member.release || '–',
@@ -204,7 +183,6 @@ function renderTop({top}) {
 
 function render(data) {
   Object.assign(byId('dashboard'), {hidden: false, className: ''});
-  byId('sign-out').hidden = !authorization;
   fill('identity', `member ${memberName(data, data.memberId)} · cluster ${data.clusterId} · up ${age(data.uptimeMs)}`);
   renderHealth(data);
   renderTiles(data);
@@ -217,19 +195,10 @@ function render(data) {
   updatedMs = Date.now();
 }
 
-function showLogin(message) {
-  showHealth('warn', 'Sign-in required', authorization ? [message] : []);
-  authorization = null;
+function showDenied() {
   byId('dashboard').hidden = true;
-  byId('sign-out').hidden = true;
-  byId('login').hidden = false;
-  byId('password').focus();
-}
-
-function showNoLogin() {
-  showHealth('warn', 'Sign-in required', [
-    'Authentication is enabled, and this port accepts no passwords. Open /ui on one of the client URLs instead.']);
-  byId('dashboard').hidden = true;
+  if (location.hash === '' && connection.servesKeys) location.replace('#keys');
+  else showHealth('warn', '', ["The cluster's status needs a user with the root role."]);
 }
 
 function showFailure(error) {
@@ -239,32 +208,14 @@ function showFailure(error) {
   charts?.add(null);
 }
 
-async function poll() {
-  try {
-    const headers = authorization ? {authorization} : {};
-    const response = await fetch('/ui/data', {headers, signal: AbortSignal.timeout(TIMEOUT_MS)});
-    const body = await response.json();
-    const isDenied = response.status === 401 || response.status === 403;
-    if (isDenied && body.acceptsPassword) {
-      showLogin(body.message);
-      return;
-    }
-    if (response.ok) render(body);
-    else if (isDenied && body.acceptsPassword === false) showNoLogin();
-    else throw new Error(body.message);
-  } catch (error) {
-    showFailure(error);
+export class StatusView {
+  constructor(route, signal) {
+    charts?.add(null);
+    keepCurrent(signal, {
+      load: () => asUser(async headers => (await request('/ui/data', {headers, signal: withTimeout(signal)})).json()),
+      show: render,
+      fail: error => error.isDenied ? showDenied() : showFailure(error),
+      intervalMs: POLL_MS,
+    });
   }
-  setTimeout(poll, POLL_MS);
 }
-
-byId('login').addEventListener('submit', event => {
-  event.preventDefault();
-  const utf8 = new TextEncoder().encode(`${byId('user').value}:${byId('password').value}`);
-  authorization = `Basic ${btoa(String.fromCharCode(...utf8))}`;
-  byId('password').value = '';
-  byId('login').hidden = true;
-  poll();
-});
-
-poll();

@@ -1,0 +1,144 @@
+// The Keys view: the tree, and beside it the selected key or else the changes under the prefix.
+
+import {directoryOf, parsePrintable, printable} from './bytes.js';
+import {badge, byId, code, element, failure, fill, note, table} from './dom.js';
+import {clock} from './format.js';
+import {KeyDetail} from './key.js';
+import {follow, keepCurrent} from './live.js';
+import {isLockKey, readQueue, renderQueue} from './locks.js';
+import {link, url} from './route.js';
+import {Store} from './store.js';
+import {readTree, renderTree} from './tree.js';
+
+const CHANGES_MAX = 20;
+const DETAIL_INTERVAL_MS = 2000;
+const SEARCH_DELAY_MS = 250;
+
+/** The API cannot page backwards without a scan, so this remembers each page's start by the URL of the next page. */
+const previousPages = new Map();
+
+const prefixOf = ({prefix, key}) => prefix ?? directoryOf(key ?? '');
+const pageUrl = (prefix, from) => url({view: 'keys', prefix, from});
+
+function changeRow({key, version, modified, seenMs}) {
+  const kind = version === 0n ? ['bad', 'deleted'] : version === 1n ? ['good', 'created'] : ['leader', 'changed'];
+  const target = link({view: 'keys', key, rev: modified}, code(printable(key, 120)));
+  return [clock(seenMs), String(modified), badge(...kind), target];
+}
+
+/** One page of the tree with its watch. It stays while the user selects keys and versions. */
+export class KeysView {
+  #store;
+  #route;
+  #prefix;
+  #tree = null;
+  #changes = [];
+  #hasGaps = false;
+  #refreshDetail;
+
+  constructor(route, signal) {
+    this.#store = new Store(signal);
+    this.#prefix = prefixOf(route);
+    if (parsePrintable(byId('prefix').value) !== this.#prefix) byId('prefix').value = printable(this.#prefix);
+    byId('tree').ariaBusy = 'true';
+    fill('live');
+    const refreshTree = keepCurrent(signal, {
+      load: () => readTree(this.#store, this.#prefix, route.from ?? this.#prefix),
+      show: tree => this.#showTree(tree),
+      fail: error => {
+        byId('tree').ariaBusy = null;
+        fill('tree', failure(error));
+      },
+    });
+    follow(this.#store, this.#prefix, change => {
+      this.#record(change);
+      refreshTree();
+      this.#refreshDetail();
+    });
+  }
+
+  covers(route) {
+    return route.view === 'keys' && prefixOf(route) === this.#prefix && route.from === this.#route.from;
+  }
+
+  select(route, signal) {
+    this.#route = route;
+    if (this.#tree) this.#showTree(this.#tree);
+    const detail = route.key && new KeyDetail(new Store(signal), route, () => this.#refreshDetail());
+    const show = content => {
+      byId('detail').ariaBusy = null;
+      fill('detail', content);
+    };
+    byId('detail').ariaBusy = 'true';
+    this.#refreshDetail = keepCurrent(signal, {
+      load: () => detail ? detail.render() : this.#renderPrefix(),
+      show,
+      fail: error => show(failure(error)),
+      intervalMs: DETAIL_INTERVAL_MS,
+    });
+  }
+
+  #record({events, isBusy, error}) {
+    const seen = events.slice(-CHANGES_MAX).reverse().map(event => ({...event, seenMs: Date.now()}));
+    this.#changes = [...seen, ...this.#changes].slice(0, CHANGES_MAX);
+    this.#hasGaps ||= Boolean(isBusy || error);
+    if (error) fill('live', badge('bad', `May be stale (${error.message})`));
+    else fill('live', isBusy ? badge('warn', 'Busy: updated every few seconds') : badge('good', 'Live'));
+  }
+
+  #showTree(tree) {
+    const isNew = !this.#tree;
+    const hasFocus = byId('tree').contains(document.activeElement);
+    const {from} = this.#route;
+    this.#tree = tree;
+    byId('tree').ariaBusy = null;
+    fill('tree', renderTree(tree, this.#route, previousPages.get(pageUrl(this.#prefix, from))));
+    if (!isNew) return;
+    if (tree.next) previousPages.set(pageUrl(this.#prefix, tree.next), from);
+    const rows = byId('tree-rows');
+    const current = rows.querySelector('[aria-current]');
+    rows.scrollTop = (current?.offsetTop ?? 0) - rows.clientHeight / 2;
+    if (hasFocus && !document.activeElement.matches('a')) current?.focus();
+  }
+
+  async #renderPrefix() {
+    const [first] = await this.#store.keys(this.#prefix, this.#prefix, 1);
+    const [pair] = first ? (await this.#store.keysWithLeases([first.key, `${first.key}\0`], 1)).pairs : [];
+    const queue = pair && isLockKey(pair) && await readQueue(this.#store, pair.key);
+    return [
+      element('h2', {}, this.#prefix ? code(printable(this.#prefix, 1000)) : 'All keys'),
+      this.#prefix !== directoryOf(this.#prefix) && first?.key !== this.#prefix
+        && note(link({view: 'keys', key: this.#prefix}, 'Look for a deleted key with exactly this name')),
+      queue && this.#prefix.startsWith(queue.prefix) && await renderQueue(this.#store, queue),
+      element('h3', {}, 'Latest changes'),
+      this.#changes.length === 0
+        ? note('Changes under this prefix appear here as they happen. Select a key to see its value and versions.')
+        : element('div', {id: 'changes', className: 'grid rows'},
+          table(['Seen at', 'Revision', 'Change', 'Key'], this.#changes.map(changeRow))),
+      this.#hasGaps && note('The watch was interrupted or too busy, so this list may omit changes.'),
+    ];
+  }
+}
+
+let searchTimer;
+let hasSearched = false;
+
+/** One search takes one entry in the browser's history, however it is typed. */
+function search() {
+  clearTimeout(searchTimer);
+  const target = pageUrl(parsePrintable(byId('prefix').value) || null);
+  if (hasSearched) location.replace(target);
+  else location.assign(target);
+  hasSearched = true;
+}
+
+byId('prefix').addEventListener('focus', () => hasSearched = false);
+byId('prefix').addEventListener('input', () => {
+  clearTimeout(searchTimer);
+  searchTimer = setTimeout(search, SEARCH_DELAY_MS);
+});
+byId('key-search').addEventListener('submit', event => {
+  event.preventDefault();
+  search();
+  byId('tree').focus();
+});

@@ -1,0 +1,69 @@
+// Keeps a view current, at a cost that does not depend on the rate of writes.
+
+export const RETRY_MS = 3000;
+const PAUSE_MS_MIN = 500;
+const PAUSE_MS_MAX = 5000;
+const WATCH_WINDOW_MS = 3000;
+const WATCH_WINDOW_BYTES_MAX = 3 * 1024 * 1024;
+const WATCH_WINDOW_EVENTS_MAX = 500;
+
+export const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
+
+/**
+ * Loads and shows a view: now, after a failure, after `intervalMs` if given, and when the returned function is called.
+ * Loads never overlap, and a slow one is followed by a longer pause.
+ */
+export function keepCurrent(signal, {load, show, fail, intervalMs}) {
+  let wake;
+  signal.addEventListener('abort', () => wake?.());
+  (async () => {
+    while (!signal.aborted) {
+      const woken = new Promise(resolve => wake = resolve);
+      const startMs = performance.now();
+      let waitMs = intervalMs;
+      try {
+        const loaded = await load();
+        if (!signal.aborted) show(loaded);
+      } catch (error) {
+        if (!signal.aborted) fail(error);
+        waitMs = RETRY_MS;
+      }
+      const timer = waitMs && setTimeout(wake, waitMs);
+      await sleep(Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, 3 * (performance.now() - startMs))));
+      await woken;
+      clearTimeout(timer);
+    }
+  })();
+  return () => wake?.();
+}
+
+/**
+ * Watches a prefix from now on. A watch that exceeds its budget is closed and opened again later, and so misses events.
+ * `onChange` gets {events, isBusy, error} whenever the keys may have changed.
+ */
+export async function follow(store, prefix, onChange) {
+  let isBusy = false;
+  while (!store.signal.aborted) {
+    let [byteCount, eventCount] = [0, 0];
+    let error = null;
+    const timer = setInterval(() => {
+      if (isBusy) onChange({events: [], isBusy: false});
+      [byteCount, eventCount, isBusy] = [0, 0, false];
+    }, WATCH_WINDOW_MS);
+    try {
+      const ranges = await store.readable(prefix);
+      if (ranges.length === 0) return;
+      await store.watch(ranges, {}, events => {
+        eventCount += events.length;
+        onChange({events, isBusy});
+      }, length => (byteCount += length) <= WATCH_WINDOW_BYTES_MAX && eventCount <= WATCH_WINDOW_EVENTS_MAX);
+      isBusy = true;
+    } catch (cause) {
+      error = cause;
+    } finally {
+      clearInterval(timer);
+    }
+    if (!store.signal.aborted) onChange({events: [], isBusy, error});
+    await sleep(RETRY_MS);
+  }
+}

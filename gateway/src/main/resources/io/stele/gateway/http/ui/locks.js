@@ -1,0 +1,74 @@
+// Who holds a lock and who waits. In the locks and elections of etcd and Stele, each contender writes NAME/LEASE on
+// that lease, and the oldest key holds. A read-write lock has NAME/read/LEASE and NAME/write/LEASE.
+
+import {compare, directoryOf, prefixEnd, printable} from './bytes.js';
+import {badge, code, element, muted, note, table} from './dom.js';
+import {count, ttl} from './format.js';
+import {keyLink, leaseLink, link} from './route.js';
+
+const CONTENDERS_MAX = 1000;
+const ROWS_MAX = 20;
+const PREVIEWS_MAX = 200;
+
+const previews = new Map();
+
+export function isLockKey({key, lease}) {
+  const name = /\/(-?[\da-f]+)(-[\da-f]+)?$/.exec(key)?.[1];
+  return lease !== 0n && [lease, BigInt.asUintN(64, lease)].some(id => id.toString(16) === name);
+}
+
+export const lockPrefix = key => directoryOf(key).replace(/\/(read|write)\/$/, '/');
+
+/** Only the leader knows. Without it, the rest of a view is still worth showing. */
+export const timeLeft = (store, id) => store.lease(id).then(ttl, error => `unknown (${error.message})`);
+
+/** The contenders for the lock that a key belongs to, oldest first, or the `problem` that hides their order. */
+export async function readQueue(store, key) {
+  const prefix = lockPrefix(key);
+  const directories = prefix === directoryOf(key) ? [prefix] : [`${prefix}read/`, `${prefix}write/`];
+  const hidden = problem => ({prefix, contenders: [], problem});
+  try {
+    const reply = await store.keysWithLeases([directories[0], prefixEnd(directories.at(-1))], CONTENDERS_MAX);
+    if (reply.count > CONTENDERS_MAX) return hidden(`Its ${count(reply.count)} keys are too many to put in order.`);
+    // Any older key under the prefix blocks a contender, whatever its name.
+    const pairs = reply.pairs.filter(pair => directories.some(directory => pair.key.startsWith(directory)))
+      .sort((a, b) => compare(a.created, b.created));
+    const writer = pairs.findIndex(pair => pair.key.startsWith(directories.at(-1)));
+    const holders = writer < 0 ? pairs.length : Math.max(1, writer);
+    return {prefix, contenders: pairs.map((pair, i) => ({...pair, place: Math.max(0, i + 1 - holders)}))};
+  } catch (error) {
+    if (!error.isDenied) throw error;
+    return hidden('Your roles may not read all of its keys.');
+  }
+}
+
+export const placeBadge = ({place}) => place === 0 ? badge('good', 'holds') : badge('warn', `waits #${place}`);
+
+/** A candidate's value usually names its process. Each version's is read only once. */
+async function preview(store, {key, modified}) {
+  const id = `${modified} ${key}`;
+  if (!previews.has(id)) {
+    const {pair} = await store.get(key, 0n, true);
+    if (previews.size === PREVIEWS_MAX) previews.clear();
+    previews.set(id, printable(pair?.value ?? '', 32));
+  }
+  return previews.get(id);
+}
+
+export async function renderQueue(store, {prefix, contenders, problem}) {
+  const rows = await Promise.all(contenders.slice(0, ROWS_MAX).map(async contender => [
+    placeBadge(contender),
+    code(await preview(store, contender) || '–'),
+    String(contender.created),
+    contender.lease ? leaseLink(contender.lease) : muted('none'),
+    contender.lease ? await timeLeft(store, contender.lease) : '–',
+    keyLink(contender.key),
+  ]));
+  return element('div', {className: 'queue'},
+    element('h3', {}, 'Lock or election', link({view: 'keys', prefix}, code(printable(prefix, 120)))),
+    problem ? note(problem) : [
+      element('div', {className: 'grid'}, table(['State', 'Value', 'Since rev', 'Lease', 'Time left', 'Key'], rows)),
+      note(contenders.length > ROWS_MAX && `${count(contenders.length - ROWS_MAX)} more follow. `,
+        'The state follows from the names and ages of the keys. In a semaphore of N permits, the first N hold.'),
+    ]);
+}
