@@ -40,8 +40,10 @@ run 'stele join'
 as_host m3 stele join "$second_token" >"$output"
 run 'endpoint status' true
 
+page docs/key-browser.md
+run 'certificate root --browser'
+
 page docs/hosts.md
-instead 'pkcs12 -export' 'pkcs12 -export -passout pass:secret' # it would ask on the terminal
 run 'put app/colour' OK
 if STELECTL_CONTEXT=alice/context stelectl get greeting &>"$output"; then fail "alice may read any key"; fi
 printed 'permission denied'
