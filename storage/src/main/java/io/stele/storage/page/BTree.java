@@ -23,6 +23,7 @@ import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.SplitValue;
 import io.stele.storage.page.layout.TreeRoot;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -31,7 +32,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  * values. Entries put as counted are summed in the branches. Node thread only; allocates nothing per operation.
  */
 public final class BTree {
-    private final PageStore store;
+    private final Epochs epochs;
+    private final BlockSupply supply;
+    private final Extents extents;
+    private final IntConsumer onRemoved;
+    private final int keyLengthMax;
+    private final int valueLengthMax;
     private final Pages pages;
     private final TreeRoot root;
     private final TreePath path;
@@ -58,14 +64,19 @@ public final class BTree {
 
     private boolean soughtFound;
 
-    BTree(PageStore store, TreeRoot root, int pageBytes) {
-        this.store = store;
-        this.pages = store.pages();
+    BTree(TreeParts parts, TreeRoot root, int pageBytes) {
+        epochs = parts.epochs();
+        supply = parts.supply();
+        extents = parts.extents();
+        onRemoved = parts.onRemoved();
+        keyLengthMax = parts.keyLengthMax();
+        valueLengthMax = parts.valueLengthMax();
+        this.pages = parts.pages();
         this.root = root;
         this.path = new TreePath(pages, root);
-        this.writer = new TreeWriter(store, root, path, pageBytes);
-        this.appender = new LeafAppender(store, root, path, writer);
-        this.shrinker = new TreeShrinker(store, root, path, writer);
+        this.writer = new TreeWriter(parts, root, path, pageBytes);
+        this.appender = new LeafAppender(parts, root, path, writer);
+        this.shrinker = new TreeShrinker(parts, root, path, writer);
         this.cursor = new Cursor(pages, root, null);
         this.usableBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
         this.inlineMax = TreeWriter.entryBytesMax(0, pageBytes);
@@ -81,7 +92,7 @@ public final class BTree {
             extentRef = new UnsafeBuffer(new byte[EXTENT_SUMMARY + pages.blockBytes() / 8]);
             summaryBytes = new UnsafeBuffer(extentRef, EXTENT_SUMMARY, extentRef.capacity() - EXTENT_SUMMARY);
             shrinker.trimLeaves();
-            store.useExtents(this);
+            extents.useFor(this);
         }
         summary = newSummary;
     }
@@ -99,7 +110,7 @@ public final class BTree {
             int valueLength,
             boolean counted) {
         requireLengths(keyLength, valueLength);
-        store.supply().requireSpaceForPut();
+        supply.requireSpaceForPut();
         searchKey.set(key, keyOffset, keyLength);
         sought = false;
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
@@ -113,11 +124,11 @@ public final class BTree {
     public boolean tryPutInExtent(DirectBuffer key, int keyOffset, int keyLength, SplitValue value, int crc) {
         assert belongsInExtent(value.length()) : "a value of " + value.length() + " bytes";
         requireLengths(keyLength, value.length());
-        store.supply().requireSpaceForPut();
+        supply.requireSpaceForPut();
         searchKey.set(key, keyOffset, keyLength);
         sought = false;
         try {
-            long position = store.findExtent(value.length());
+            long position = extents.find(value.length());
             if (position >= 0) {
                 putExtent(position, value, PageChecksum.fromCrc(crc), 0);
             }
@@ -145,12 +156,12 @@ public final class BTree {
     /** Puts an entry of the key that was sought, like {@link #put}. */
     public boolean putSought(DirectBuffer value, int valueOffset, int valueLength, boolean counted) {
         requireLengths(searchKey.length(), valueLength);
-        store.supply().requireSpaceForPut();
+        supply.requireSpaceForPut();
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
     }
 
     private void requireLengths(int keyLength, int valueLength) {
-        if (keyLength > store.keyLengthMax() || valueLength > store.valueLengthMax()) {
+        if (keyLength > keyLengthMax || valueLength > valueLengthMax) {
             throw new IllegalArgumentException("key of " + keyLength + " or value of " + valueLength + " is too long");
         }
     }
@@ -159,7 +170,7 @@ public final class BTree {
         int entryBytes = TreeWriter.entryBytes(searchKey.length(), valueLength);
         try {
             if (belongsInExtent(valueLength)) {
-                long position = store.findExtent(valueLength);
+                long position = extents.find(valueLength);
                 if (position >= 0) {
                     int checksum = valueChecksum.of(value, valueOffset, valueLength);
                     return putExtent(position, whole.wrap(value, valueOffset, valueLength), checksum, flags);
@@ -186,7 +197,7 @@ public final class BTree {
 
     /** Removes the entry that {@link #get} has just found. Nothing else may be done with this tree in between. */
     public void removeFound() {
-        store.supply().requireSpaceForRemove();
+        supply.requireSpaceForRemove();
         writer.makePathWritable();
         int leaf = path.leaf();
         if (release(leaf, path.indexes[leaf]) != 0) {
@@ -238,7 +249,7 @@ public final class BTree {
             removeFound();
             return;
         }
-        store.supply().requireSpaceForRemove();
+        supply.requireSpaceForRemove();
         writer.makePathWritable();
         int leaf = path.leaf();
         int first = path.indexes[leaf];
@@ -260,9 +271,9 @@ public final class BTree {
     private int release(int leaf, int index) {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
-        TreeWriter.freeValue(store, b, p, index);
+        extents.freeValue(b, p, index);
         if (summary == null) { // else the leaves shrink by themselves
-            store.noteRemoved(Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index)));
+            onRemoved.accept(Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index)));
         }
         root.entryCount--;
         return Page.isCounted(b, p, index) ? 1 : 0;
@@ -314,7 +325,7 @@ public final class BTree {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
         int index = path.indexes[leaf];
-        into.isWritable = Page.epoch(b, p) == store.epoch();
+        into.isWritable = Page.epoch(b, p) == epochs.current();
         into.usedBytes = writer.bytesOf(leaf) - PageDescriptor.PAGE_HEADER_BYTES - Page.free(b, p, LEAF_SLOT_BYTES);
         into.entryBytes = LEAF_SLOT_BYTES + Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
         into.outsideBytes = Page.isOverflow(b, p, index) ? ValueReference.length(b, p, index) : 0;
@@ -392,7 +403,7 @@ public final class BTree {
 
     /** From a quarter of a block on, a value would be copied with its leaf too often. */
     public boolean belongsInExtent(int valueLength) {
-        return summary != null && valueLength >= pages.blockBytes() / 4 && valueLength <= store.extentLengthMax();
+        return summary != null && valueLength >= pages.blockBytes() / 4 && valueLength <= extents.lengthMax();
     }
 
     /** Puts a present entry again, so that its value goes where it belongs, and shrinks the leaf. */
@@ -413,14 +424,14 @@ public final class BTree {
         int length = value.length();
         summarizedKey.wrap(searchKey.bytes(), 0, searchKey.length());
         int summaryLength = summary.write(summarizedKey, value, summaryBytes);
-        ValueReference.pointAtExtent(extentRef, 0, position, pages.blockBytes(), store.epoch());
+        ValueReference.pointAtExtent(extentRef, 0, position, pages.blockBytes(), epochs.current());
         extentRef.putInt(RUN_LENGTH, length);
         extentRef.putInt(RUN_CRC, checksum);
-        store.writeExtent(position, value);
+        extents.write(position, value);
         try {
             return putEntry(extentRef, 0, EXTENT_SUMMARY + summaryLength, flags | FLAG_OVERFLOW | FLAG_EXTENT);
         } catch (StorageException e) {
-            store.values().free(position, length, store.epoch());
+            extents.discard(position, length);
             throw e;
         }
     }
@@ -432,7 +443,7 @@ public final class BTree {
         }
         int inPage = usableBytes / (usableBytes / entryBytes);
         return entryBytes > usableBytes / 4
-                && store.blocksFor(valueLength) * pages.blockBytes() + entryBytes - valueLength < inPage;
+                && pages.blocksFor(valueLength) * pages.blockBytes() + entryBytes - valueLength < inPage;
     }
 
     private boolean descend() {
@@ -442,17 +453,17 @@ public final class BTree {
     }
 
     private boolean putRun(DirectBuffer value, int offset, int length, int flags) {
-        int blockCount = store.blocksFor(length);
-        int block = store.allocate(blockCount);
+        int blockCount = pages.blocksFor(length);
+        int block = supply.allocate(blockCount);
         pages.writeRun(block, value, offset, length);
         runRef.putInt(RUN_BLOCK, block);
         runRef.putInt(RUN_LENGTH, length);
         runRef.putInt(RUN_CRC, pages.checksumOfRun(block, length));
-        runRef.putLong(RUN_EPOCH, store.epoch());
+        runRef.putLong(RUN_EPOCH, epochs.current());
         try {
             return putEntry(runRef, 0, RUN_REF_BYTES, flags);
         } catch (StorageException e) {
-            store.free(block, blockCount, store.epoch());
+            supply.free(block, blockCount, epochs.current());
             throw e;
         }
     }
@@ -485,7 +496,7 @@ public final class BTree {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
         if (found) {
-            TreeWriter.freeValue(store, b, p, index);
+            extents.freeValue(b, p, index);
             int change = weight - (Page.isCounted(b, p, index) ? 1 : 0);
             if (change != 0) {
                 writer.addWeight(change);

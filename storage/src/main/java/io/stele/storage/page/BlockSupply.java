@@ -1,38 +1,51 @@
 package io.stele.storage.page;
 
-import static io.stele.storage.page.layout.PageDescriptor.TREE_COUNT;
-
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.VerifiedBlocks;
 import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.space.BlockMap;
+import io.stele.storage.page.space.FreedRanges;
+import io.stele.storage.page.space.LeafRotation;
 
 /**
- * Makes sure that an operation has its blocks before it changes anything, and keeps the store's tables as long as the
- * file. Node thread. {@link FileSpace} decides the length of the file.
+ * Allocates and frees the blocks of pages. It makes sure that an operation has its blocks before it changes anything,
+ * and keeps the store's tables as long as the file. Node thread. {@link FileSpace} decides the length of the file.
  */
 final class BlockSupply {
     private static final int RESERVE_MAX = 256;
 
-    private final PageStore store;
     private final PageFile file;
     private final VerifiedBlocks verified;
     private final BlockMap map;
     private final Pages pages;
     private final FileSpace space;
+    private final WrittenBlocks written;
+    private final Epochs epochs;
+    private final LeafRotation rotation;
+    private final FreedRanges freed;
     private final int blockBytes;
     private final int stepBlocks;
     private final int[] reserved = new int[RESERVE_MAX];
     private long cutBytes;
 
-    BlockSupply(PageStore store, PageFile file, VerifiedBlocks verified) {
-        this.store = store;
+    BlockSupply(
+            PageFile file,
+            Pages pages,
+            BlockMap map,
+            FileSpace space,
+            VerifiedBlocks verified,
+            WrittenBlocks written,
+            Epochs epochs) {
         this.file = file;
+        this.pages = pages;
+        this.map = map;
+        this.space = space;
         this.verified = verified;
-        map = store.map();
-        pages = store.pages();
-        space = store.space();
+        this.written = written;
+        this.epochs = epochs;
+        rotation = new LeafRotation(map);
+        freed = new FreedRanges((block, count) -> map.release((int) block, count));
         blockBytes = file.meta().blockBytes;
         stepBlocks = file.stepBlocks();
     }
@@ -42,52 +55,52 @@ final class BlockSupply {
         return cutBytes;
     }
 
-    /** See {@link PageStore#ensureSpace}. */
-    boolean ensureSpace(int operations, long bytes) {
-        long allBlocks = bytes / blockBytes + operations;
-        int runBlocks = (int) Math.min(allBlocks, store.blocksFor(store.valueLengthMax()));
-        long words = (allBlocks + Long.SIZE - 1) / Long.SIZE + wordsForPages(operations, bytes);
-        int headroom = bytes > 0 ? space.putHeadroom() : space.removeHeadroom();
-        if (space.hasSpace(words, runBlocks, headroom) || space.canGrow(words)) {
-            return true;
-        }
-        while (!space.hasSpace(words, runBlocks, headroom)) {
-            if (!tryGrow()) {
-                return false;
-            }
-        }
-        return true;
+    /** Bytes that only frozen states refer to. */
+    long awaitingBytes() {
+        return freed.count() * blockBytes;
     }
 
-    /**
-     * Whether the file has the space that a put would otherwise grow it for; if not, requests that space. True if the
-     * request is refused.
-     *
-     * @param extentLength the hole that the put needs among the values, or 0 if the store has no extents
-     */
-    boolean isReadyFor(int bytes, int extentLength) {
-        int regionBlocks = pages.regionBytes() / blockBytes;
-        int steps = map.capacity() / stepBlocks;
-        int wanted = steps;
-        boolean isExtent = extentLength == bytes;
-        if (isExtent ? !hasHole(bytes) : bytes > blockBytes && !canAllocate(store.blocksFor(bytes))) {
-            int regions = ceilDiv(map.capacity(), regionBlocks) + ceilDiv(store.blocksFor(bytes), regionBlocks);
-            wanted = regions * (regionBlocks / stepBlocks);
-        }
-        boolean isForPages = wanted == steps || !isExtent;
-        if (map.freeWordCount() == 0 || map.freeCount() < space.putHeadroom() + regionBlocks / 16) {
-            wanted++;
-        }
-        return file.stepCount() >= wanted || !space.requestSteps(wanted, isForPages);
+    /** Bytes that have become free after waiting, ever. */
+    long releasedBytes() {
+        return freed.released() * blockBytes;
     }
 
-    private boolean hasHole(int length) {
-        ValueSpace values = store.values();
-        return length < blockBytes / 4 || values.findHole(length) >= 0 || values.findRegion(0, Integer.MAX_VALUE) >= 0;
+    int allocate(int count) {
+        epochs.noteAllocation();
+        int block = count == 1 && !written.isReclaiming() ? rotation.allocate() : map.allocate(count);
+        while (block < 0) {
+            grow();
+            block = map.allocate(count);
+        }
+        assert epochs.isUnfrozen(epochs.current()) : "pages are written in the frozen epoch " + epochs.current();
+        assert block + count <= map.capacity() : "block " + block + " lies beyond the allocated file";
+        pages.cache().prepareForStores(block, count);
+        space.noteAllocated(block, count, true);
+        written.onPage(block, count);
+        return block;
     }
 
-    private static int ceilDiv(int dividend, int divisor) {
-        return (dividend + divisor - 1) / divisor;
+    void free(int block, int count, long bornEpoch) {
+        long epoch = epochs.current();
+        assert bornEpoch <= epoch : "block " + block + " is of the future epoch " + bornEpoch;
+        pages.onFreed(block);
+        map.unlink(block, count);
+        if (bornEpoch == epoch) {
+            assert epochs.isChanged() && epochs.isUnfrozen(bornEpoch)
+                    : "block " + block + " is reused under a root or a view";
+            map.release(block, count);
+        } else {
+            freed.add(block, count, bornEpoch, epoch);
+        }
+    }
+
+    /** See {@link FreedRanges#release}. */
+    void releaseFreed(long[] frozen, int frozenCount) {
+        freed.release(frozen, frozenCount);
+    }
+
+    void onCheckpointBegun() {
+        rotation.onBegin();
     }
 
     /** Refuses a put, before anything changes, that would take the last free blocks. */
@@ -145,7 +158,7 @@ final class BlockSupply {
         }
         int firstNew = map.capacity();
         adopt();
-        store.onAdded(firstNew, map.capacity() - firstNew); // no root may cover space that has not been synced
+        written.onAdded(firstNew, map.capacity() - firstNew); // no root may cover space that has not been synced
     }
 
     /** False if the disk is full. */
@@ -179,26 +192,5 @@ final class BlockSupply {
             map.capacity(steps * stepBlocks);
         }
         space.noteBegin(steps);
-    }
-
-    /**
-     * The most groups of 64 blocks that the operations can need, with splits at every level. Two bounds apply: each
-     * operation's key has at most {@code bytes}, and so have all keys together.
-     */
-    private long wordsForPages(int operations, long bytes) {
-        int keyBytes = (int) Math.min(bytes, store.keyLengthMax());
-        long words = operations;
-        for (int i = 0; i < TREE_COUNT; i++) {
-            BTree tree = store.tree(i);
-            long runs = 3 * (Math.max(tree.root().height, 2) + 1L);
-            int pageBytes = tree.writer().pageBytes();
-            int longest = Math.max(2 * pageBytes, tree.writer().longestBytes());
-            int runBlocks = store.blocksFor(Math.max(longest, TreeWriter.bytesFor(1, keyBytes, pageBytes) + pageBytes));
-            long eachAll = operations * (runs / Math.max(1, Long.SIZE / runBlocks) + 1);
-            long runBytes = operations * (long) longest + TreeWriter.BRANCH_ENTRIES_MIN * bytes;
-            long together = operations + 2 * runs * (runBytes / blockBytes + operations) / Long.SIZE;
-            words = Math.max(words, Math.min(eachAll, together));
-        }
-        return words;
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.io.WriteQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -23,15 +24,19 @@ public final class BulkLoad implements AutoCloseable {
 
     private static final int SYNC_BYTES_MAX = 256 << 20;
 
-    private final PageStore store;
+    private final PageFile file;
+    private final FileSpace space;
+    private final WriteQueue values;
     private final CompletableFuture<Void> ended;
     private volatile long syncedEnd;
     private volatile boolean isClosed;
 
     public BulkLoad(PageStore store) {
-        this.store = store;
+        file = store.file();
+        space = store.space();
+        values = store.valueWriter().queue();
         store.expectBulkLoad();
-        store.space().expectManyValues();
+        space.expectManyValues();
         CompletableFuture<Void> written = new CompletableFuture<>();
         CompletableFuture<Void> synced = new CompletableFuture<>();
         ended = CompletableFuture.allOf(written, synced);
@@ -56,18 +61,17 @@ public final class BulkLoad implements AutoCloseable {
     }
 
     private boolean write() {
-        boolean hasGrown = store.doBackgroundWork();
-        return store.writeValues() || hasGrown;
+        boolean hasGrown = space.growAhead();
+        return values.writeQueued() || hasGrown;
     }
 
     /** Leaves out the pages of keys, which precede the values. They are still read, and clean ones may be evicted. */
     private boolean sync() {
-        WriteQueue values = store.valueWriter().queue();
-        long end = Math.min(values.writtenEnd() & -SYNC_BYTES_MIN, store.fileLength());
+        long end = Math.min(values.writtenEnd() & -SYNC_BYTES_MIN, file.length());
         long start = Math.min(end, Math.max(syncedEnd, values.writtenStart()));
         int length = (int) Math.min(SYNC_BYTES_MAX, end - start);
         if (length > 0) {
-            store.file().syncRange(start, length);
+            file.syncRange(start, length);
             syncedEnd = start + length;
         }
         return length > 0;

@@ -3,6 +3,7 @@ package io.stele.storage.page;
 import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.io.PageFile;
+import io.stele.storage.page.io.ReadQueue;
 import io.stele.storage.page.layout.PageChecksum;
 import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.Slice;
@@ -32,23 +33,26 @@ public final class ExtentCopy {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Part(long position, int length, int checksum, byte[] head, int offset) {}
 
-    private final PageStore store;
+    private final Extents extents;
+    private final ReadQueue reads;
+    private final int blockBytes;
     private final long movedCount;
     private final List<Part> parts = new ArrayList<>();
     private final Slice scratch = new Slice();
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
     public ExtentCopy(PageStore store) {
-        this.store = store;
-        movedCount = store.movedExtentCount();
+        extents = store.extents();
+        reads = store.pageCache().reads();
+        blockBytes = store.pages().blockBytes();
+        movedCount = extents.movedCount();
     }
 
     /** See {@link BTree#copyFoundLater}. */
     boolean add(UnsafeBuffer leaf, int reference, Slice head, int offset) {
-        long position =
-                ValueReference.extentPosition(leaf, reference, store.pages().blockBytes());
+        long position = ValueReference.extentPosition(leaf, reference, blockBytes);
         int length = leaf.getInt(reference + PageDescriptor.RUN_LENGTH);
-        if (store.valueWriter().read(position, length, scratch)) {
+        if (extents.writer().read(position, length, scratch)) {
             return false;
         }
         parts.add(new Part(
@@ -59,12 +63,12 @@ public final class ExtentCopy {
     /** The buffer belongs to a reader thread until {@code fetch} has ended, or {@link #cancel} returns true. */
     public void start(Fetch fetch, ByteBuffer buffer) {
         ByteBuffer target = buffer.duplicate();
-        store.pageCache().reads().submit(fetch, file -> run(file, target));
+        reads.submit(fetch, file -> run(file, target));
     }
 
     /** Whether the buffer has all the values. */
     public boolean isComplete() {
-        return state.get() == State.VERIFIED && movedCount == store.movedExtentCount();
+        return state.get() == State.VERIFIED && movedCount == extents.movedCount();
     }
 
     /** Returns whether no thread will write to the buffer any more. If one still may, ask again later. */

@@ -21,7 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class LeafAppender {
     private static final long CLOSED = -1;
 
-    private final PageStore store;
+    private final Epochs epochs;
+    private final WrittenBlocks written;
     private final Pages pages;
     private final TreeRoot root;
     private final TreePath path;
@@ -32,17 +33,18 @@ final class LeafAppender {
 
     private int entryBytesMax;
 
-    LeafAppender(PageStore store, TreeRoot root, TreePath path, TreeWriter writer) {
+    LeafAppender(TreeParts parts, TreeRoot root, TreePath path, TreeWriter writer) {
         this.writer = writer;
-        this.store = store;
+        epochs = parts.epochs();
+        written = parts.written();
         this.root = root;
         this.path = path;
-        pages = store.pages();
+        pages = parts.pages();
     }
 
     /** Call it after any other put, which has made its path writable. */
     void open() {
-        if (store.isBulkLoad() && pages.isInBatch() && path.isAppending()) {
+        if (written.isBulkLoad() && pages.isInBatch() && path.isAppending()) {
             for (int depth = 0; depth < path.height(); depth++) {
                 pages.beginRewrite(path.blocks[depth]);
             }
@@ -63,7 +65,7 @@ final class LeafAppender {
         if (!fits) {
             addLeaf(key);
         }
-        store.noteMutation();
+        epochs.noteMutation();
         int leaf = path.leaf();
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];

@@ -18,15 +18,17 @@ final class LeafPacker {
     /** Leaves are packed only where that frees a third of them: trees that grow at random are never quite full. */
     private static final int PACKED_SHARE = 3;
 
-    private final PageStore store;
+    private final Epochs epochs;
+    private final UnsafeBuffer scratch;
     private final Pages pages;
     private final int[] group = new int[GROUP_MAX];
     private final int[] cutPage = new int[GROUP_MAX];
     private final int[] cutIndex = new int[GROUP_MAX];
 
-    LeafPacker(PageStore store) {
-        this.store = store;
-        pages = store.pages();
+    LeafPacker(TreeParts parts) {
+        epochs = parts.epochs();
+        scratch = parts.scratch();
+        pages = parts.pages();
     }
 
     /**
@@ -77,7 +79,7 @@ final class LeafPacker {
         for (int d = 0; d <= depth; d++) {
             tree.writer().makeWritable(d);
         }
-        store.noteMutation();
+        epochs.noteMutation();
         pages.beginRewrite(path.blocks[depth]);
         UnsafeBuffer parent = path.buffers[depth];
         int pp = path.offsets[depth];
@@ -93,7 +95,7 @@ final class LeafPacker {
                 int entry = Page.entry(b, p, LEAF_SLOT_BYTES, 0);
                 int keyLength = separatorLength(i);
                 int need = BRANCH_SLOT_BYTES + ENTRY_KEY + keyLength;
-                Page.makeGap(parent, pp, need, tree.writer().bytesOf(depth), store.scratch());
+                Page.makeGap(parent, pp, need, tree.writer().bytesOf(depth), scratch);
                 Page.insert(parent, pp, index + i, b, entry + ENTRY_KEY, keyLength, 0);
             }
             Page.child(parent, pp, index + i, block);

@@ -14,20 +14,16 @@ import io.stele.storage.page.access.ChecksumTable;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.VerifiedBlocks;
 import io.stele.storage.page.checkpoint.Checkpoint;
-import io.stele.storage.page.checkpoint.DirtyBlocks;
 import io.stele.storage.page.checkpoint.FreeMap;
 import io.stele.storage.page.io.PageCachePolicy;
 import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.io.ValueWriter;
-import io.stele.storage.page.io.WriteQueue;
 import io.stele.storage.page.layout.MetaPage;
 import io.stele.storage.page.layout.PageDescriptor;
-import io.stele.storage.page.layout.SplitValue;
 import io.stele.storage.page.layout.TreeRoot;
 import io.stele.storage.page.space.BlockMap;
-import io.stele.storage.page.space.FreedRanges;
 import io.stele.storage.page.space.FrozenEpochs;
-import io.stele.storage.page.space.LeafRotation;
+import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.IntIntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -54,36 +50,26 @@ public final class PageStore implements AutoCloseable {
     private final int regionBlocks;
     private final int stepBlocks;
     private final int keyLengthMax;
-    private final int extentLengthMax;
     private final PageFile file;
     private final BlockMap map;
-    private final FreedRanges freed;
     private final ValueSpace values;
     private final ValueWriter valueWriter;
-    private final ValueConverter converter;
     private final ShrinkTarget shrinkTarget;
-    private final VerifiedBlocks verified = new VerifiedBlocks();
     private final Pages pages;
     private final PageCachePolicy cache;
     private final DiskWrites writes;
     private final BTree[] trees = new BTree[TREE_COUNT];
     private final UnsafeBuffer userMetadata = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
-    private final UnsafeBuffer scratch;
     private final FileSpace space;
     private final BlockSupply supply;
+    private final Extents extents;
+    private final SpaceAccounts accounts;
+    private final WrittenBlocks written;
+    private final Epochs epochs;
     private final Reclaimer reclaimer;
-    private final LeafRotation rotation;
     private final FrozenEpochs frozen = new FrozenEpochs();
-    private boolean isReclaiming;
-    private long movedExtentCount;
-    private DirtyBlocks dirty;
     private MetaPage durable;
     private Checkpoint running;
-    private long epoch;
-    private boolean mutatedInEpoch;
-    private boolean mutatedSinceBegin;
-    private boolean hasExtents;
-    private boolean isBulkLoad;
 
     private PageStore(FileStore files, PageStoreContext context, PageFile file, MetaPage meta) {
         this.blockBytes = meta.blockBytes;
@@ -91,34 +77,36 @@ public final class PageStore implements AutoCloseable {
         this.regionBlocks = regionBytes / blockBytes;
         this.stepBlocks = file.stepBlocks();
         this.keyLengthMax = keyLengthMax(context);
-        this.extentLengthMax = Math.min(context.extentLengthMax(), regionBytes / 4);
         this.file = file;
-        this.durable = meta;
-        this.epoch = meta.epoch + 1;
-        this.map = new BlockMap(regionBlocks);
-        rotation = new LeafRotation(map);
+        durable = meta;
+        epochs = new Epochs(meta.epoch);
+        map = new BlockMap(regionBlocks);
         ChecksumTable table = new ChecksumTable(blockBytes, regionBytes, context.sectorChecksumBytesMax());
-        this.cache = new PageCachePolicy(file);
-        this.writes = context.writes();
-        this.pages = new Pages(file, cache, verified, table, map);
-        this.scratch = new UnsafeBuffer(new byte[Math.min(512 * 1024, regionBytes)]);
-        this.dirty = new DirtyBlocks(blockBytes, regionBlocks);
-        this.freed = new FreedRanges((block, count) -> map.release((int) block, count));
-        this.values = new ValueSpace(this, regionBytes);
-        this.valueWriter = new ValueWriter(file, new WriteQueue(file), values::isFree, extentLengthMax);
+        VerifiedBlocks verified = new VerifiedBlocks();
+        cache = new PageCachePolicy(file);
+        writes = context.writes();
+        pages = new Pages(file, cache, verified, table, map);
+        written = new WrittenBlocks(writes, verified, blockBytes, regionBlocks);
+        values = new ValueSpace(pages, map, epochs, this::onValuesLeft, regionBytes);
+        space = new FileSpace(files, file, map, values, writes);
+        supply = new BlockSupply(file, pages, map, space, verified, written, epochs);
+        int extentLengthMax = Math.min(context.extentLengthMax(), regionBytes / 4);
+        extents = new Extents(pages, values, space, supply, written, epochs, file, extentLengthMax);
+        valueWriter = extents.writer();
         pages.unwritten(valueWriter);
-        this.hasExtents = meta.hasExtents;
-        this.converter = new ValueConverter(this, meta.hasUnconvertedValues);
-        this.space = new FileSpace(files, file, map, values, writes);
-        this.supply = new BlockSupply(this, file, verified);
         supply.adopt();
         loadMap(meta);
         userMetadata.putBytes(0, meta.userMetadata, 0, USER_METADATA_BYTES);
+
+        UnsafeBuffer scratch = new UnsafeBuffer(new byte[Math.min(512 * 1024, regionBytes)]);
+        TreeParts parts = new TreeParts(
+                pages, epochs, supply, extents, written, scratch, keyLengthMax, valueLengthMax(), this::noteRemoved);
         for (int i = 0; i < TREE_COUNT; i++) {
-            trees[i] = new BTree(this, meta.trees[i].copy(), context.pageBytes(i));
+            trees[i] = new BTree(parts, meta.trees[i].copy(), context.pageBytes(i));
         }
-        shrinkTarget = new ShrinkTarget(this, regionBlocks);
-        reclaimer = new Reclaimer(this, shrinkTarget, meta);
+        accounts = new SpaceAccounts(file, map, space, values, trees(), parts);
+        shrinkTarget = new ShrinkTarget(file, map, values, accounts, regionBlocks);
+        reclaimer = new Reclaimer(parts, trees(), map, values, accounts, shrinkTarget, meta);
     }
 
     /** Opens the last durable state, or creates an empty store. */
@@ -191,12 +179,12 @@ public final class PageStore implements AutoCloseable {
     /** Freezes the current state for reading. */
     public ReadView pin() {
         valueWriter.flush();
-        long pinned = mutatedInEpoch ? freeze() : epoch - 1;
-        assert pinned >= durable.epoch && pinned < epoch : "a view of epoch " + pinned + " could be written to";
+        long pinned = epochs.isChanged() ? freeze() : epoch() - 1;
+        assert pinned >= durable.epoch && pinned < epoch() : "a view of epoch " + pinned + " could be written to";
         frozen.pin(pinned);
         UnsafeBuffer userMetadataCopy = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
         userMetadataCopy.putBytes(0, userMetadata, 0, USER_METADATA_BYTES);
-        return new ReadView(this, pinned, pages.forFrozenState(), copyRoots(), userMetadataCopy);
+        return new ReadView(this::unpin, pinned, pages.forFrozenState(), copyRoots(), userMetadataCopy);
     }
 
     /**
@@ -208,14 +196,14 @@ public final class PageStore implements AutoCloseable {
             throw new IllegalStateException("a checkpoint is under way");
         }
         valueWriter.flush();
-        long[] valueMaps = values.save();
+        long[] valueMaps = values.save(supply);
         MetaPage meta = new MetaPage();
-        meta.hasExtents = hasExtents;
-        meta.hasUnconvertedValues = converter.isNeeded();
+        meta.hasExtents = extents.isInUse();
+        meta.hasUnconvertedValues = extents.converter().isNeeded();
         meta.regionCount = valueMaps.length;
         allocateMap(meta);
         for (int i = 0; i < durable.mapPieceCount; i++) {
-            free(durable.mapBlocks[i], blocksFor(durable.mapLengths[i]), durable.epoch);
+            supply.free(durable.mapBlocks[i], pages.blocksFor(durable.mapLengths[i]), durable.epoch);
         }
         shrinkTarget.noteUse();
         supply.fitFile();
@@ -230,11 +218,11 @@ public final class PageStore implements AutoCloseable {
         meta.removedBytes = reclaimer.removedBytes();
         meta.epoch = freeze();
         assert meta.fileBlocks * blockBytes <= file.length() : "a root covers space that is not allocated";
-        mutatedSinceBegin = false;
-        rotation.onBegin();
+        epochs.onCheckpointBegun(meta.epoch);
+        supply.onCheckpointBegun();
         writes.add(DiskWrites.Cause.TREE_PAGES, 2 * PageDescriptor.META_BYTES);
-        running = new Checkpoint(meta, file, pages.forFrozenState(), new FreeMap(valueMaps, map.copyLive()), dirty);
-        dirty = dirty.next();
+        running = new Checkpoint(
+                meta, file, pages.forFrozenState(), new FreeMap(valueMaps, map.copyLive()), written.take());
         return running;
     }
 
@@ -244,7 +232,7 @@ public final class PageStore implements AutoCloseable {
             throw new IllegalStateException("not the checkpoint that was begun and run");
         }
         assert checkpoint.meta.sequence == durable.sequence + 1 : "the two roots do not alternate";
-        assert checkpoint.meta.epoch > durable.epoch && checkpoint.meta.epoch < epoch : "the new root is not frozen";
+        assert checkpoint.meta.epoch > durable.epoch && checkpoint.meta.epoch < epoch() : "the new root is not frozen";
         running = null;
         durable = checkpoint.meta;
         pages.table().trim(durable.epoch);
@@ -255,7 +243,7 @@ public final class PageStore implements AutoCloseable {
 
     /** Where nothing has changed since the last checkpoint, there are no older states to leave room for. */
     private void noteUseAtRest() {
-        if (!mutatedSinceBegin && running == null) {
+        if (!epochs.isChangedSinceCheckpoint() && running == null) {
             shrinkTarget.noteUse();
         }
     }
@@ -263,7 +251,7 @@ public final class PageStore implements AutoCloseable {
     /** A checkpoint in one go, for start-up, shutdown and tests. */
     public void checkpoint() {
         Checkpoint checkpoint = begin();
-        if (isBulkLoad) {
+        if (written.isBulkLoad()) {
             checkpoint.runWithOneSync(); // most regions are synced already, but each call would flush the disk
         } else {
             checkpoint.run();
@@ -283,13 +271,8 @@ public final class PageStore implements AutoCloseable {
 
     /** For a store that is filled in key order, and beside which no WAL is synced: checkpoints sync whole regions. */
     public void expectBulkLoad() {
-        isBulkLoad = true;
-        dirty.useWholeRegions();
+        written.expectBulkLoad();
         file.expectGrowth();
-    }
-
-    boolean isBulkLoad() {
-        return isBulkLoad;
     }
 
     /** Writer thread: writes the queued values; whether there were any. {@link #checkWrites} reports a failure. */
@@ -307,8 +290,8 @@ public final class PageStore implements AutoCloseable {
      * to do. Also true if waiting would not help, as on a full disk.
      */
     public boolean isReadyFor(int bytes) {
-        int extentLength = hasExtents ? Math.min(bytes, extentLengthMax) : 0;
-        return supply.isReadyFor(bytes, extentLength) && valueWriter.hasRoomFor(extentLength);
+        int extentLength = extents.isInUse() ? Math.min(bytes, extents.lengthMax()) : 0;
+        return accounts.isReadyFor(bytes, extentLength) && valueWriter.hasRoomFor(extentLength);
     }
 
     /** Any thread: whether {@link #doBackgroundWork()} should be called soon. */
@@ -322,12 +305,12 @@ public final class PageStore implements AutoCloseable {
      * nothing to do now. What it gains becomes free with the checkpoints that follow: see {@link #checkpointWanted()}.
      */
     public int reclaim(int pageBudget) {
-        isReclaiming = true; // a page that is moved must go to the lowest free block
+        written.reclaiming(true); // a page that is moved must go to the lowest free block
         try {
-            int converted = converter.step(pageBudget);
+            int converted = extents.converter().step(pageBudget);
             return converted > 0 ? converted : reclaimer.step(pageBudget);
         } finally {
-            isReclaiming = false;
+            written.reclaiming(false);
         }
     }
 
@@ -338,13 +321,13 @@ public final class PageStore implements AutoCloseable {
 
     /** Whether long values may still wait to be moved into extents. */
     public boolean isConverting() {
-        return converter.isNeeded();
+        return extents.converter().isNeeded();
     }
 
     /** Whether a checkpoint would save changes, free space or shorten the file. */
     public boolean checkpointWanted() {
         return running == null
-                && (mutatedSinceBegin
+                && (epochs.isChangedSinceCheckpoint()
                         || (spaceAwaiting() > 0 && !frozen.hasPins())
                         || space.stepsToKeep() + 1 < map.capacity() / stepBlocks);
     }
@@ -355,7 +338,7 @@ public final class PageStore implements AutoCloseable {
      * suffice for worst-case splits. A false result changes no data and may turn true after a checkpoint.
      */
     public boolean ensureSpace(int operations, long bytes) {
-        return supply.ensureSpace(operations, bytes);
+        return accounts.ensureSpace(operations, bytes);
     }
 
     /** A probe of the current state. */
@@ -369,7 +352,7 @@ public final class PageStore implements AutoCloseable {
 
     /** Epoch of the current, unfrozen state. */
     public long epoch() {
-        return epoch;
+        return epochs.current();
     }
 
     /** Epoch of the durable root. */
@@ -379,7 +362,7 @@ public final class PageStore implements AutoCloseable {
 
     /** Bytes that the current state takes. */
     public long spaceUsed() {
-        return (long) map.liveCount() * blockBytes + values.liveBytes();
+        return accounts.usedBytes();
     }
 
     /** Bytes that may be allocated without growing the file. */
@@ -400,12 +383,12 @@ public final class PageStore implements AutoCloseable {
 
     /** Bytes that checkpoints and closing views will free. */
     public long spaceAwaiting() {
-        return freed.count() * blockBytes + values.awaitingBytes();
+        return supply.awaitingBytes() + values.awaitingBytes();
     }
 
     /** Bytes that checkpoints and closing views have freed since the store was opened. */
     public long spaceReleased() {
-        return freed.released() * blockBytes + values.releasedBytes();
+        return accounts.releasedBytes();
     }
 
     /** Bytes that were truncated from the file since the store was opened. */
@@ -419,10 +402,6 @@ public final class PageStore implements AutoCloseable {
 
     public long fileLength() {
         return file.length();
-    }
-
-    int blocksFor(int bytes) {
-        return Math.max(1, (bytes + blockBytes - 1) / blockBytes);
     }
 
     Pages pages() {
@@ -453,126 +432,34 @@ public final class PageStore implements AutoCloseable {
         return supply;
     }
 
-    UnsafeBuffer scratch() {
-        return scratch;
+    Extents extents() {
+        return extents;
+    }
+
+    List<BTree> trees() {
+        return List.of(trees);
     }
 
     void forEachMapPiece(IntIntConsumer consumer) {
         MetaPage meta = running == null ? durable : running.meta;
         for (int i = 0; i < meta.mapPieceCount; i++) {
-            consumer.accept(meta.mapBlocks[i], blocksFor(meta.mapLengths[i]));
+            consumer.accept(meta.mapBlocks[i], pages.blocksFor(meta.mapLengths[i]));
         }
         for (int block : values.savedMaps()) {
             consumer.accept(block, values.mapBlocks());
         }
     }
 
-    void useExtents(BTree tree) {
-        converter.tree(tree);
-        if (!hasExtents && tree.entryCount() > 0) {
-            converter.restart();
-        }
-        hasExtents = true;
+    private void onValuesLeft(int region) {
+        valueWriter.discard((long) region * regionBytes, regionBytes);
+        cache.onValuesLeft(region);
     }
 
-    /** A longer value would leave too much of its region unused, and takes an overflow run. */
-    int extentLengthMax() {
-        return extentLengthMax;
-    }
-
-    /**
-     * A place for an extent; the file grows if necessary. -1 if the disk is too full for another region: the value then
-     * goes into the pages, and is converted later.
-     */
-    long findExtent(int length) {
-        long position = values.findHole(length);
-        while (position < 0 && !space.isOnlyRemovals()) {
-            position = values.findRegion(0, Integer.MAX_VALUE);
-            if (position < 0 && !supply.tryGrow()) {
-                break;
-            }
-        }
-        if (position < 0) {
-            converter.restart();
-        }
-        return position;
-    }
-
-    /** Takes a place that was just found, and writes a value to it. A failure leaves the place free. */
-    void writeExtent(long position, SplitValue value) {
-        int length = value.length();
-        mutatedInEpoch = true;
-        movedExtentCount += isReclaiming ? 1 : 0;
-        values.take(position, length);
-        try {
-            valueWriter.write(position, value);
-        } catch (StorageException e) {
-            values.free(position, length, epoch);
-            throw e;
-        }
-        int block = (int) (position / blockBytes);
-        int count = (int) ((position + length - 1) / blockBytes) + 1 - block;
-        onWritten(block, count, DiskWrites.Cause.VALUES);
-        verified.add(block, count);
-    }
-
-    /** Counts the values that {@link #reclaim} has given a new extent. */
-    long movedExtentCount() {
-        return movedExtentCount;
-    }
-
-    void noteMutation() {
-        mutatedInEpoch = true;
-        mutatedSinceBegin = true;
-    }
-
-    void noteRemoved(int bytes) {
+    private void noteRemoved(int bytes) {
         reclaimer.noteRemoved(bytes);
     }
 
-    int stepBlocks() {
-        return stepBlocks;
-    }
-
-    int allocate(int count) {
-        mutatedInEpoch = true;
-        int block = count == 1 && !isReclaiming ? rotation.allocate() : map.allocate(count);
-        while (block < 0) {
-            supply.grow();
-            block = map.allocate(count);
-        }
-        assert isUnfrozen(epoch) : "pages are written in the frozen epoch " + epoch;
-        assert block + count <= map.capacity() : "block " + block + " lies beyond the allocated file";
-        cache.prepareForStores(block, count);
-        space.noteAllocated(block, count, true);
-        onWritten(block, count, DiskWrites.Cause.TREE_PAGES);
-        verified.add(block, 1);
-        return block;
-    }
-
-    /** The next checkpoint syncs these blocks. */
-    void onWritten(int block, int count, DiskWrites.Cause cause) {
-        long bytes = (long) dirty.onWritten(block, count) * blockBytes;
-        writes.add(isReclaiming ? DiskWrites.Cause.RELOCATION : cause, bytes);
-    }
-
-    void onAdded(int block, int count) {
-        dirty.onAdded(block, count);
-    }
-
-    void free(int block, int count, long bornEpoch) {
-        assert bornEpoch <= epoch : "block " + block + " is of the future epoch " + bornEpoch;
-        pages.onFreed(block);
-        map.unlink(block, count);
-        if (bornEpoch == epoch) {
-            assert mutatedInEpoch && isUnfrozen(bornEpoch) : "block " + block + " is reused under a root or a view";
-            map.release(block, count);
-        } else {
-            freed.add(block, count, bornEpoch, epoch);
-        }
-    }
-
-    void unpin(long pinned) {
+    private void unpin(long pinned) {
         frozen.unpin(pinned);
         releaseFreed();
         noteUseAtRest();
@@ -589,15 +476,9 @@ public final class PageStore implements AutoCloseable {
         return length;
     }
 
-    /** Whether neither the durable root nor the checkpoint under way can reach pages of this epoch. */
-    private boolean isUnfrozen(long bornEpoch) {
-        return bornEpoch > durable.epoch && (running == null || bornEpoch > running.meta.epoch);
-    }
-
     private long freeze() {
         pages.endBatch();
-        mutatedInEpoch = false;
-        return epoch++;
+        return epochs.freeze();
     }
 
     private TreeRoot[] copyRoots() {
@@ -610,24 +491,24 @@ public final class PageStore implements AutoCloseable {
 
     private void releaseFreed() {
         int count = frozen.collect(durable.epoch, running == null ? FrozenEpochs.NONE : running.meta.epoch);
-        freed.release(frozen.sorted(), count);
+        supply.releaseFreed(frozen.sorted(), count);
         values.releaseFreed(frozen.sorted(), count);
     }
 
     private void allocateMap(MetaPage meta) {
         int pieceBytes = Math.min(Math.max(MAP_PIECE_BYTES_MIN, mapBytes(meta) / (MAP_PIECE_MAX / 2)), regionBytes / 4);
-        pieceBytes = blocksFor(pieceBytes) * blockBytes;
+        pieceBytes = pages.blocksFor(pieceBytes) * blockBytes;
         try {
             int length;
             for (int from = 0; from < mapBytes(meta); from += length) { // allocating a piece may grow the file
                 length = Math.min(pieceBytes, mapBytes(meta) - from);
                 meta.mapLengths[meta.mapPieceCount] = length;
-                meta.mapBlocks[meta.mapPieceCount] = allocate(blocksFor(length));
+                meta.mapBlocks[meta.mapPieceCount] = supply.allocate(pages.blocksFor(length));
                 meta.mapPieceCount++;
             }
         } catch (StorageException e) {
             for (int i = 0; i < meta.mapPieceCount; i++) {
-                free(meta.mapBlocks[i], blocksFor(meta.mapLengths[i]), epoch);
+                supply.free(meta.mapBlocks[i], pages.blocksFor(meta.mapLengths[i]), epoch());
             }
             throw e;
         }

@@ -5,6 +5,7 @@ import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.cursor.ExtentReader;
 import io.stele.storage.page.cursor.ScanReadAhead;
 import io.stele.storage.page.layout.TreeRoot;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -15,15 +16,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class ReadView implements AutoCloseable {
     final long epoch;
 
-    private final PageStore store;
+    private final LongConsumer unpin;
     private final Pages pages;
     private final TreeRoot[] trees;
     private final UnsafeBuffer userMetadata;
     private ScanReadAhead readAhead;
     private boolean closed;
 
-    ReadView(PageStore store, long epoch, Pages pages, TreeRoot[] trees, UnsafeBuffer userMetadata) {
-        this.store = store;
+    ReadView(LongConsumer unpin, long epoch, Pages pages, TreeRoot[] trees, UnsafeBuffer userMetadata) {
+        this.unpin = unpin;
         this.epoch = epoch;
         this.pages = pages;
         this.trees = trees;
@@ -77,7 +78,7 @@ public final class ReadView implements AutoCloseable {
             if (readAhead != null) {
                 readAhead.close();
             }
-            store.unpin(epoch);
+            unpin.accept(epoch);
         }
     }
 }

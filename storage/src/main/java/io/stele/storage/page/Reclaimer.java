@@ -12,6 +12,8 @@ import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.TreePath;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.layout.MetaPage;
+import io.stele.storage.page.space.BlockMap;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -29,7 +31,10 @@ final class Reclaimer {
     /** While the store is written to, a pass that changed nothing is repeated once a 64th of it has been freed. */
     private static final int RETRY_SHARE = 64;
 
-    private final PageStore store;
+    private final BlockSupply supply;
+    private final List<BTree> trees;
+    private final BlockMap map;
+    private final SpaceAccounts accounts;
     private final Pages pages;
     private final ShrinkTarget target;
     private final LeafPacker packer;
@@ -46,13 +51,23 @@ final class Reclaimer {
 
     private long removedBytes;
 
-    Reclaimer(PageStore store, ShrinkTarget target, MetaPage meta) {
-        this.store = store;
+    Reclaimer(
+            TreeParts parts,
+            List<BTree> trees,
+            BlockMap map,
+            ValueSpace values,
+            SpaceAccounts accounts,
+            ShrinkTarget target,
+            MetaPage meta) {
+        this.trees = trees;
+        this.map = map;
+        this.accounts = accounts;
+        supply = parts.supply();
         this.target = target;
-        pages = store.pages();
-        probe = store.newProbe();
-        packer = new LeafPacker(store);
-        relocator = new Relocator(store, meta.regionBytes);
+        pages = parts.pages();
+        probe = new CacheProbe(pages);
+        packer = new LeafPacker(parts);
+        relocator = new Relocator(parts, map, values, meta.regionBytes);
         removedBytes = meta.removedBytes;
     }
 
@@ -69,7 +84,7 @@ final class Reclaimer {
     int step(int pageBudget) {
         int done = 0;
         while (done < pageBudget && (isRunning || begin())) {
-            if (store.tree(treeId).root().height == 0) {
+            if (trees.get(treeId).root().height == 0) {
                 nextTree();
                 continue;
             }
@@ -78,7 +93,7 @@ final class Reclaimer {
             }
             int pagesSeen;
             try {
-                pagesSeen = group(store.tree(treeId), pageBudget - done);
+                pagesSeen = group(trees.get(treeId), pageBudget - done);
             } finally {
                 pages.finishRewrites();
             }
@@ -91,7 +106,7 @@ final class Reclaimer {
     }
 
     private boolean begin() {
-        boolean isSparse = removedBytes * REMOVED_SHARE > (long) store.map().liveCount() * pages.blockBytes();
+        boolean isSparse = removedBytes * REMOVED_SHARE > (long) map.liveCount() * pages.blockBytes();
         if (!isSparse && !(mayHaveFreeSpace() && target.isFileTooLong())) {
             return false;
         }
@@ -107,20 +122,20 @@ final class Reclaimer {
     }
 
     private boolean mayHaveFreeSpace() {
-        long neededBytes = Math.min(store.space().expectedGrowth(), store.spaceUsed() / RETRY_SHARE);
-        return releasedAtIdlePass < 0 || store.spaceReleased() - releasedAtIdlePass > neededBytes;
+        long neededBytes = Math.min(accounts.expectedGrowth(), accounts.usedBytes() / RETRY_SHARE);
+        return releasedAtIdlePass < 0 || accounts.releasedBytes() - releasedAtIdlePass > neededBytes;
     }
 
     private void nextTree() {
         resumeKey.set(resumeKey.bytes(), 0, 0);
         if (++treeId == TREE_COUNT) {
             isRunning = false;
-            releasedAtIdlePass = changed == 0 && relocator.isAimingAt(target) ? store.spaceReleased() : -1;
+            releasedAtIdlePass = changed == 0 && relocator.isAimingAt(target) ? accounts.releasedBytes() : -1;
         }
     }
 
     private void lookUpGroup() {
-        TreePath path = store.tree(treeId).path();
+        TreePath path = trees.get(treeId).path();
         path.begin();
         path.descend(resumeKey);
         packer.gather(path, treeId);
@@ -135,7 +150,7 @@ final class Reclaimer {
         path.descend(resumeKey);
         path.checkBranches();
         int pageBlocks = Math.max(tree.writer().pageBytes() / pages.blockBytes(), path.longestBlocks());
-        if (!store.supply().canReserve(LeafPacker.GROUP_MAX + 2 * path.height(), pageBlocks)) {
+        if (!supply.canReserve(LeafPacker.GROUP_MAX + 2 * path.height(), pageBlocks)) {
             return 0;
         }
         int count = packer.gather(path, treeId);

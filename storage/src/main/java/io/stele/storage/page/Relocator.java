@@ -17,7 +17,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Moves pages, overflow runs and extents from beyond the {@link ShrinkTarget} to lower places. */
 final class Relocator {
-    private final PageStore store;
+    private final Epochs epochs;
+    private final BlockSupply supply;
+    private final Extents extents;
     private final Pages pages;
     private final BlockMap map;
     private final ValueSpace values;
@@ -31,13 +33,15 @@ final class Relocator {
     private int firstSpareRegion;
     private int valueEndRegion;
 
-    Relocator(PageStore store, int regionBytes) {
-        this.store = store;
+    Relocator(TreeParts parts, BlockMap map, ValueSpace values, int regionBytes) {
+        epochs = parts.epochs();
+        supply = parts.supply();
+        extents = parts.extents();
         this.regionBytes = regionBytes;
-        pages = store.pages();
-        probe = store.newProbe();
-        map = store.map();
-        values = store.values();
+        pages = parts.pages();
+        probe = new CacheProbe(pages);
+        this.map = map;
+        this.values = values;
     }
 
     /** Fixes the boundaries for one pass. */
@@ -94,7 +98,7 @@ final class Relocator {
         for (int d = 0; d <= depth; d++) {
             tree.writer().makeWritable(d);
         }
-        store.noteMutation();
+        epochs.noteMutation();
     }
 
     /** A value that has to be read first uses up the budget, so that the pass returns to its leaf. */
@@ -103,7 +107,7 @@ final class Relocator {
         int leaf = path.leaf();
         path.guard(leaf).checkEntry(index);
         if (destination(path.buffers[leaf], path.offsets[leaf], index) < 0
-                || !store.supply().canReserve(path.height() + 1, path.longestBlocks())) {
+                || !supply.canReserve(path.height() + 1, path.longestBlocks())) {
             return 0;
         }
         if (probe.isCold() && !probe.run(fetch, () -> fetchValues(path, index))) {
@@ -145,7 +149,7 @@ final class Relocator {
         int ref = ValueReference.offset(b, p, index);
         int length = b.getInt(ref + RUN_LENGTH);
         if (!Page.isExtent(b, p, index)) {
-            int blockCount = store.blocksFor(length);
+            int blockCount = pages.blocksFor(length);
             return mayMove(b.getInt(ref + RUN_BLOCK), blockCount)
                     ? (long) map.find(blockCount) * pages.blockBytes()
                     : -1;
@@ -157,25 +161,25 @@ final class Relocator {
         }
         long hole = values.findHole(length);
         boolean isLower = hole >= 0 && hole / regionBytes < region;
-        long free = values.findRegion(firstSpareRegion, isLower ? (int) (hole / regionBytes) : region);
+        long free = extents.findRegion(firstSpareRegion, isLower ? (int) (hole / regionBytes) : region);
         return free < 0 && isLower ? hole : free;
     }
 
     private void moveExtent(UnsafeBuffer b, int p, int index, long position) {
         ValueReference.read(pages, b, p, index, value);
-        store.writeExtent(position, moved.wrap(value.buffer(), value.offset(), value.length()));
-        TreeWriter.freeValue(store, b, p, index);
+        extents.write(position, moved.wrap(value.buffer(), value.offset(), value.length()));
+        extents.freeValue(b, p, index);
         ValueReference.pointAtExtent(
-                b, ValueReference.offset(b, p, index), position, pages.blockBytes(), store.epoch());
+                b, ValueReference.offset(b, p, index), position, pages.blockBytes(), epochs.current());
     }
 
     private void moveRun(UnsafeBuffer b, int p, int index) {
         ValueReference.read(pages, b, p, index, value);
-        int to = store.allocate(store.blocksFor(value.length()));
+        int to = supply.allocate(pages.blocksFor(value.length()));
         pages.writeRun(to, value.buffer(), value.offset(), value.length());
-        TreeWriter.freeValue(store, b, p, index);
+        extents.freeValue(b, p, index);
         int ref = ValueReference.offset(b, p, index);
         b.putInt(ref + RUN_BLOCK, to);
-        b.putLong(ref + RUN_EPOCH, store.epoch());
+        b.putLong(ref + RUN_EPOCH, epochs.current());
     }
 }

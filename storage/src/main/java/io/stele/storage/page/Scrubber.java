@@ -12,9 +12,11 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.TreeRoot;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -25,7 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Scrubber {
     private static final int JOINED_BYTES_MAX = 128 * 1024;
 
-    private final PageStore store;
+    private final List<BTree> trees;
+    private final PageFile file;
     private final Pages pages;
     private final SearchKey resumeKey = new SearchKey();
     private final Slice value = new Slice();
@@ -46,9 +49,10 @@ public final class Scrubber {
     private boolean isJoinedReadable;
 
     public Scrubber(PageStore store) {
-        this.store = store;
+        trees = store.trees();
+        file = store.file();
         pages = store.pages();
-        probe = store.newProbe();
+        probe = new CacheProbe(pages);
     }
 
     /**
@@ -86,7 +90,7 @@ public final class Scrubber {
         isPassComplete = false;
         joinedEnd = 0;
         for (; treeId < TREE_COUNT; treeId++) {
-            TreeRoot root = store.tree(treeId).root();
+            TreeRoot root = trees.get(treeId).root();
             if (root.height > 0 && (budgetLeft <= 0 || !scrub(root.block, root.crc, root.height - 1))) {
                 return;
             }
@@ -159,9 +163,8 @@ public final class Scrubber {
             int joined = ValueReference.joinedLength(pages, b, p, index, JOINED_BYTES_MAX);
             joinedStart = position;
             joinedEnd = position + joined;
-            isJoinedReadable = joined > length
-                    && pages.isCached(position, joined)
-                    && store.file().isReadableAt(position, joined);
+            isJoinedReadable =
+                    joined > length && pages.isCached(position, joined) && file.isReadableAt(position, joined);
         }
         if (isJoinedReadable) {
             pages.cache().onHit();

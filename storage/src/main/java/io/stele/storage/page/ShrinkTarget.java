@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.space.BlockMap;
 
 /**
@@ -13,7 +14,8 @@ final class ShrinkTarget {
     /** The same for values, whose holes do not all fit the next value. */
     private static final int VALUE_SLACK_SHARE = 32;
 
-    private final PageStore store;
+    private final SpaceAccounts accounts;
+    private final int stepBlocks;
     private final BlockMap map;
     private final ValueSpace values;
     private final int blockBytes;
@@ -21,12 +23,13 @@ final class ShrinkTarget {
     private long pageBytesAtCheckpoint;
     private long valueBytesAtCheckpoint;
 
-    ShrinkTarget(PageStore store, int regionBlocks) {
-        this.store = store;
+    ShrinkTarget(PageFile file, BlockMap map, ValueSpace values, SpaceAccounts accounts, int regionBlocks) {
+        this.accounts = accounts;
+        stepBlocks = file.stepBlocks();
         this.regionBlocks = regionBlocks;
-        map = store.map();
-        values = store.values();
-        blockBytes = store.pages().blockBytes();
+        this.map = map;
+        this.values = values;
+        blockBytes = file.meta().blockBytes;
         noteUse();
     }
 
@@ -73,7 +76,7 @@ final class ShrinkTarget {
 
     private long pageBlocks() {
         long bytes = needed((long) map.liveCount() * blockBytes, pageBytesAtCheckpoint, PAGE_SLACK_SHARE);
-        return divideUp(bytes / blockBytes, store.stepBlocks()) * store.stepBlocks();
+        return divideUp(bytes / blockBytes, stepBlocks) * stepBlocks;
     }
 
     private int valueRegions() {
@@ -82,7 +85,7 @@ final class ShrinkTarget {
     }
 
     private long needed(long liveBytes, long bytesAtCheckpoint, int slackShare) {
-        long growth = (long) (store.space().expectedGrowth() * ((double) liveBytes / (double) store.spaceUsed()));
+        long growth = (long) (accounts.expectedGrowth() * ((double) liveBytes / (double) accounts.usedBytes()));
         return Math.max(liveBytes, bytesAtCheckpoint) + liveBytes / slackShare + growth;
     }
 

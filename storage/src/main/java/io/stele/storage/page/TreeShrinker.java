@@ -14,7 +14,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Removes empty pages, merges thin ones, trims leaves and lowers the root. Works on the path of the tree. */
 final class TreeShrinker {
-    private final PageStore store;
+    private final Epochs epochs;
+    private final BlockSupply supply;
+    private final UnsafeBuffer scratch;
     private final Pages pages;
     private final TreeRoot root;
     private final TreePath path;
@@ -22,9 +24,11 @@ final class TreeShrinker {
     private final PageGuard sibling;
     private boolean trimsLeaves;
 
-    TreeShrinker(PageStore store, TreeRoot root, TreePath path, TreeWriter writer) {
-        this.store = store;
-        this.pages = store.pages();
+    TreeShrinker(TreeParts parts, TreeRoot root, TreePath path, TreeWriter writer) {
+        epochs = parts.epochs();
+        supply = parts.supply();
+        scratch = parts.scratch();
+        this.pages = parts.pages();
         this.root = root;
         this.path = path;
         this.writer = writer;
@@ -64,13 +68,13 @@ final class TreeShrinker {
     private void trim(int leaf) {
         int block = path.blocks[leaf];
         int blocksMax = writer.bytesOf(leaf) / pages.blockBytes() * 3 / 4;
-        int blocks = store.blocksFor(PAGE_HEADER_BYTES + used(block, 0));
+        int blocks = pages.blocksFor(PAGE_HEADER_BYTES + used(block, 0));
         if (blocks > blocksMax) {
             return;
         }
         pages.beginRewrite(block);
-        blocks = Math.max(blocks, store.blocksFor(TreeWriter.bytesFor(0, longestEntry(block, 0), 1)));
-        if (blocks <= blocksMax && store.supply().canAllocate(blocks)) {
+        blocks = Math.max(blocks, pages.blocksFor(TreeWriter.bytesFor(0, longestEntry(block, 0), 1)));
+        if (blocks <= blocksMax && supply.canAllocate(blocks)) {
             writer.resize(leaf, blocks * pages.blockBytes());
         }
     }
@@ -136,8 +140,8 @@ final class TreeShrinker {
         UnsafeBuffer b = pages.buffer(left);
         int p = pages.offset(left);
         int target = left;
-        if (Page.epoch(b, p) != store.epoch() || bytes != pages.pageBytes(left)) {
-            if (!store.supply().canAllocate(bytes / pages.blockBytes())) {
+        if (Page.epoch(b, p) != epochs.current() || bytes != pages.pageBytes(left)) {
+            if (!supply.canAllocate(bytes / pages.blockBytes())) {
                 return false; // a full disk must not stop a removal
             }
             target = writer.newPage(level, bytes);
@@ -195,7 +199,7 @@ final class TreeShrinker {
         int p = pages.offset(left);
         UnsafeBuffer rb = pages.buffer(right);
         int rp = pages.offset(right);
-        Page.compact(b, p, pages.pageBytes(left), store.scratch());
+        Page.compact(b, p, pages.pageBytes(left), scratch);
         int from = 0;
         if (level > 0) {
             // The first child's own key is ignored: the parent's key separates the two pages.

@@ -7,16 +7,12 @@ import static io.stele.storage.page.layout.PageDescriptor.PAGE_BLOCK;
 import static io.stele.storage.page.layout.PageDescriptor.PAGE_CRC;
 import static io.stele.storage.page.layout.PageDescriptor.PAGE_EPOCH;
 import static io.stele.storage.page.layout.PageDescriptor.PAGE_HEADER_BYTES;
-import static io.stele.storage.page.layout.PageDescriptor.RUN_BLOCK;
-import static io.stele.storage.page.layout.PageDescriptor.RUN_EPOCH;
-import static io.stele.storage.page.layout.PageDescriptor.RUN_LENGTH;
 
 import io.stele.storage.page.access.Page;
 import io.stele.storage.page.access.PageGuard;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.TreePath;
-import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.TreeRoot;
 import org.agrona.DirectBuffer;
@@ -41,7 +37,9 @@ final class TreeWriter {
     /** After this many changes of one leaf in a row, a batch expects more of them. */
     private static final int REPEATS_MIN = 4;
 
-    private final PageStore store;
+    private final Epochs epochs;
+    private final BlockSupply supply;
+    private final UnsafeBuffer scratch;
     private final Pages pages;
     private final TreeRoot root;
     private final TreePath path;
@@ -56,9 +54,11 @@ final class TreeWriter {
     private int lastChangedLeaf;
     private int repeats;
 
-    TreeWriter(PageStore store, TreeRoot root, TreePath path, int pageBytes) {
-        this.store = store;
-        this.pages = store.pages();
+    TreeWriter(TreeParts parts, TreeRoot root, TreePath path, int pageBytes) {
+        epochs = parts.epochs();
+        supply = parts.supply();
+        scratch = parts.scratch();
+        this.pages = parts.pages();
         this.root = root;
         this.path = path;
         this.pageBytes = pageBytes;
@@ -107,10 +107,10 @@ final class TreeWriter {
     }
 
     void makePathWritable() {
-        store.noteMutation();
+        epochs.noteMutation();
         int leaf = path.leaf();
         // The pages above a writable page are writable.
-        if (Page.epoch(path.buffers[leaf], path.offsets[leaf]) != store.epoch()) {
+        if (Page.epoch(path.buffers[leaf], path.offsets[leaf]) != epochs.current()) {
             for (int depth = 0; depth <= leaf; depth++) {
                 makeWritable(depth);
             }
@@ -125,7 +125,7 @@ final class TreeWriter {
     /** Copies the page at {@code depth} unless it was allocated in this epoch; its parent must be writable. */
     void makeWritable(int depth) {
         path.visit(depth);
-        if (Page.epoch(path.buffers[depth], path.offsets[depth]) != store.epoch()) {
+        if (Page.epoch(path.buffers[depth], path.offsets[depth]) != epochs.current()) {
             replace(depth, copyOf(path.blocks[depth]));
         }
     }
@@ -136,14 +136,14 @@ final class TreeWriter {
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);
         int blockCount = Page.blockCount(b, p);
-        int copy = store.allocate(blockCount);
+        int copy = supply.allocate(blockCount);
         UnsafeBuffer target = pages.buffer(copy);
         int t = pages.offset(copy);
         target.putBytes(t, b, p, blockCount * pages.blockBytes());
         target.putInt(t + PAGE_CRC, 0);
         target.putInt(t + PAGE_BLOCK, copy);
-        target.putLong(t + PAGE_EPOCH, store.epoch());
-        pages.onCopied(block, copy, store.epoch());
+        target.putLong(t + PAGE_EPOCH, epochs.current());
+        pages.onCopied(block, copy, epochs.current());
         longestBytes = Math.max(longestBytes, blockCount * pages.blockBytes());
         free(block);
         return copy;
@@ -153,7 +153,7 @@ final class TreeWriter {
         path.onShapeChanged();
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);
-        store.free(block, Page.blockCount(b, p), Page.epoch(b, p));
+        supply.free(block, Page.blockCount(b, p), Page.epoch(b, p));
     }
 
     /** Points the parent of the page at {@code depth}, or the root, to another page. */
@@ -241,7 +241,7 @@ final class TreeWriter {
             path.visit(depth);
             longest = Math.max(longest, bytesOf(depth));
         }
-        store.supply().reserve(2 * path.height() + 2, longest / pages.blockBytes());
+        supply.reserve(2 * path.height() + 2, longest / pages.blockBytes());
     }
 
     /**
@@ -275,7 +275,7 @@ final class TreeWriter {
                 split(depth, index, key, keyOffset, keyLength, valueLength, word, weight);
                 return;
             }
-            Page.compact(b, p, bytesOf(depth), store.scratch());
+            Page.compact(b, p, bytesOf(depth), scratch);
         }
         int available = Page.insert(b, p, index, key, keyOffset, keyLength, valueLength);
         fill(b, p, level, index, available, word, weight);
@@ -327,10 +327,17 @@ final class TreeWriter {
     int newPage(int level, int bytes) {
         longestBytes = Math.max(longestBytes, bytes);
         int blockCount = bytes / pages.blockBytes();
-        int block = store.allocate(blockCount);
+        int block = supply.allocate(blockCount);
         Page.init(
-                pages.buffer(block), pages.offset(block), root.treeId, level, store.epoch(), block, blockCount, bytes);
-        pages.onNewPage(block, store.epoch());
+                pages.buffer(block),
+                pages.offset(block),
+                root.treeId,
+                level,
+                epochs.current(),
+                block,
+                blockCount,
+                bytes);
+        pages.onNewPage(block, epochs.current());
         path.onShapeChanged();
         return block;
     }
@@ -357,7 +364,7 @@ final class TreeWriter {
         int p = path.offsets[depth];
         Page.append(pages.buffer(block), pages.offset(block), old, p, 0, path.count(depth));
         Page.refit(pages.buffer(block), pages.offset(block));
-        store.free(path.blocks[depth], Page.blockCount(old, p), Page.epoch(old, p));
+        supply.free(path.blocks[depth], Page.blockCount(old, p), Page.epoch(old, p));
         replace(depth, block);
     }
 
@@ -387,7 +394,7 @@ final class TreeWriter {
         Page.refit(rb, rp);
         if (isLeft) {
             if (Page.gap(b, p, stride) < need) {
-                Page.compact(b, p, bytesOf(depth), store.scratch());
+                Page.compact(b, p, bytesOf(depth), scratch);
             }
             fill(b, p, level, index, Page.insert(b, p, index, key, keyOffset, keyLength, valueLength), word, weight);
         } else {
@@ -470,21 +477,5 @@ final class TreeWriter {
             }
         }
         throw new AssertionError("no place to split");
-    }
-
-    /** Frees the space that an entry's value has outside its leaf, if it has any. */
-    static void freeValue(PageStore store, UnsafeBuffer b, int p, int index) {
-        if (!Page.isOverflow(b, p, index)) {
-            return;
-        }
-        int ref = ValueReference.offset(b, p, index);
-        int length = b.getInt(ref + RUN_LENGTH);
-        long bornEpoch = b.getLong(ref + RUN_EPOCH);
-        if (Page.isExtent(b, p, index)) {
-            store.values()
-                    .free(ValueReference.extentPosition(b, ref, store.pages().blockBytes()), length, bornEpoch);
-        } else {
-            store.free(b.getInt(ref + RUN_BLOCK), store.blocksFor(length), bornEpoch);
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.stele.storage.page;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
+import java.util.function.IntToLongFunction;
 
 /**
  * Moves long values that lie in pages or overflow runs into extents, in bounded steps on the node thread. They come
@@ -18,15 +19,17 @@ final class ValueConverter {
      */
     private static final int FREE_REGIONS_MIN = 64;
 
-    private final PageStore store;
+    private final FileSpace space;
+    private final IntToLongFunction findExtent;
     private final SearchKey resumeKey = new SearchKey();
     private final Slice value = new Slice();
     private BTree tree;
     private Cursor cursor;
     private boolean isNeeded;
 
-    ValueConverter(PageStore store, boolean isNeeded) {
-        this.store = store;
+    ValueConverter(FileSpace space, IntToLongFunction findExtent, boolean isNeeded) {
+        this.space = space;
+        this.findExtent = findExtent;
         this.isNeeded = isNeeded;
     }
 
@@ -50,10 +53,7 @@ final class ValueConverter {
      * now.
      */
     int step(int pageBudget) {
-        if (!isNeeded
-                || tree == null
-                || store.space().isOnlyRemovals()
-                || !store.space().hasFreeDisk(FREE_REGIONS_MIN)) {
+        if (!isNeeded || tree == null || space.isOnlyRemovals() || !space.hasFreeDisk(FREE_REGIONS_MIN)) {
             return 0;
         }
         int cost = 0;
@@ -68,7 +68,7 @@ final class ValueConverter {
             if (cursor.isExtent() || !tree.belongsInExtent(length)) {
                 cost++;
                 on = cursor.next();
-            } else if (store.findExtent(length) < 0) {
+            } else if (findExtent.applyAsLong(length) < 0) {
                 return cost / ENTRIES_PER_PAGE;
             } else {
                 tree.rewrite(resumeKey.bytes(), resumeKey.length(), value);

@@ -9,6 +9,7 @@ import io.stele.storage.page.space.FreedRanges;
 import io.stele.storage.page.space.MaxTree;
 import io.stele.storage.page.space.ValueRegion;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /**
  * Allocates extents, in whole regions that it borrows from the {@link BlockMap} and returns when they are empty. Node
@@ -19,7 +20,8 @@ import java.util.Arrays;
  * one.
  */
 final class ValueSpace {
-    private final PageStore store;
+    private final Epochs epochs;
+    private final IntConsumer onRegionEmptied;
     private final Pages pages;
     private final BlockMap map;
     private final int regionBytes;
@@ -34,11 +36,12 @@ final class ValueSpace {
     private int regionCount;
     private long liveUnits;
 
-    ValueSpace(PageStore store, int regionBytes) {
-        this.store = store;
+    ValueSpace(Pages pages, BlockMap map, Epochs epochs, IntConsumer onRegionEmptied, int regionBytes) {
+        this.epochs = epochs;
+        this.onRegionEmptied = onRegionEmptied;
         this.regionBytes = regionBytes;
-        pages = store.pages();
-        map = store.map();
+        this.pages = pages;
+        this.map = map;
         regionBlocks = regionBytes / pages.blockBytes();
         unitBytes = pages.blockBytes() / UNITS_PER_BLOCK;
         regionUnits = regionBytes / unitBytes;
@@ -95,8 +98,8 @@ final class ValueSpace {
     }
 
     /** The position of the lowest free region in {@code [from, to)}, or -1. It leaves the pages their headroom. */
-    long findRegion(int from, int to) {
-        if (map.freeCount() - regionBlocks < store.space().putHeadroom()) {
+    long findRegion(int from, int to, int headroom) {
+        if (map.freeCount() - regionBlocks < headroom) {
             return -1;
         }
         for (int index = from, end = Math.min(to, map.capacity() / regionBlocks); index < end; index++) {
@@ -108,12 +111,12 @@ final class ValueSpace {
     }
 
     /** Takes the place that one of the searches has just found. */
-    void take(long position, int length) {
+    void take(long position, int length, FileSpace space) {
         int index = (int) (position / regionBytes);
         if (!holdsValues(index)) {
             borrow(index);
             longestFree.set(index, regionUnits);
-            store.space().noteAllocated((index + 1) * regionBlocks - 1, 1, false);
+            space.noteAllocated((index + 1) * regionBlocks - 1, 1, false);
         }
         regions[index].take(unitIn(position), unitsFor(length));
         liveUnits += unitsFor(length);
@@ -123,10 +126,10 @@ final class ValueSpace {
         int count = unitsFor(length);
         regions[(int) (position / regionBytes)].unlink(unitIn(position), count);
         liveUnits -= count;
-        if (bornEpoch == store.epoch()) {
+        if (bornEpoch == epochs.current()) {
             release(position / unitBytes, count);
         } else {
-            freed.add(position / unitBytes, count, bornEpoch, store.epoch());
+            freed.add(position / unitBytes, count, bornEpoch, epochs.current());
         }
     }
 
@@ -144,13 +147,13 @@ final class ValueSpace {
      * Saves the value maps that have changed, each into new blocks, and returns the free map's list of all of them. A
      * full disk may interrupt it between two regions; the next call continues.
      */
-    long[] save() {
+    long[] save(BlockSupply supply) {
         long[] list = new long[regions.length];
         int count = 0;
         for (int index = 0; index < regions.length; index++) {
             ValueRegion region = regions[index];
             if (region != null && region.isDirty) {
-                save(region);
+                save(region, supply);
             }
             if (region != null && region.mapBlock != 0) {
                 list[index] = FreeMap.entry(region.mapBlock, region.mapCrc);
@@ -182,7 +185,7 @@ final class ValueSpace {
         for (ValueRegion region : regions) {
             if (region != null && region.mapBlock >= boundary && lowest >= 0 && lowest < boundary) {
                 region.isDirty = true;
-                store.noteMutation();
+                epochs.noteMutation();
             }
         }
     }
@@ -196,20 +199,20 @@ final class ValueSpace {
     }
 
     int mapBlocks() {
-        return store.blocksFor(mapBytes(regionBlocks));
+        return pages.blocksFor(mapBytes(regionBlocks));
     }
 
-    private void save(ValueRegion region) {
-        int block = region.liveCount() == 0 ? 0 : store.allocate(mapBlocks());
+    private void save(ValueRegion region, BlockSupply supply) {
+        int block = region.liveCount() == 0 ? 0 : supply.allocate(mapBlocks());
         if (region.mapBlock != 0) {
-            store.free(region.mapBlock, mapBlocks(), region.mapEpoch);
+            supply.free(region.mapBlock, mapBlocks(), region.mapEpoch);
         }
         if (block != 0) {
             region.save(pages.buffer(block), pages.offset(block));
             region.mapCrc = pages.checksumOfRun(block, mapBytes(regionBlocks));
         }
         region.mapBlock = block;
-        region.mapEpoch = store.epoch();
+        region.mapEpoch = epochs.current();
         region.isDirty = false;
     }
 
@@ -234,8 +237,7 @@ final class ValueSpace {
         }
         longestFree.set(index, 0);
         regionCount--;
-        store.valueWriter().discard((long) index * regionBytes, regionBytes);
-        store.pageCache().onValuesLeft(index);
+        onRegionEmptied.accept(index);
         map.returnRegion(index);
     }
 

@@ -267,7 +267,8 @@ final class ExtentTest {
     void shouldReportUnitsThatNoTreeReaches() {
         useExtents();
         putUntil(1, 10_000);
-        store.writeExtent(store.findExtent(2000), new SplitValue().wrap(new UnsafeBuffer(new byte[2000]), 0, 2000));
+        store.extents()
+                .write(store.extents().find(2000), new SplitValue().wrap(new UnsafeBuffer(new byte[2000]), 0, 2000));
         store.checkpoint();
         List<String> expected = List.of("block 258: has a unit that is neither reachable nor free");
         assertEquals(expected, PageCheck.check(store).problems());

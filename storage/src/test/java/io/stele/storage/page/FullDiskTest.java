@@ -126,10 +126,10 @@ final class FullDiskTest {
         }
         List<Integer> smallKeys = new ArrayList<>();
         while (store.fileLength() < files.lengthMax || store.map().freeCount() > 0) {
-            smallKeys.add(store.allocate(1));
+            smallKeys.add(store.supply().allocate(1));
         }
         for (int i = 0; i < smallKeys.size(); i += 2) {
-            store.free(smallKeys.get(i), 1, store.epoch());
+            store.supply().free(smallKeys.get(i), 1, store.epoch());
         }
         int refused = 0;
         for (int i = 1; i < 1000; i += 2) {
@@ -143,7 +143,7 @@ final class FullDiskTest {
         assertTrue(refused > 0 && refused < 500, refused + " refused");
         model.assertSame(store.tree(0).cursor());
         for (int i = 1; i < smallKeys.size(); i += 2) {
-            store.free(smallKeys.get(i), 1, store.epoch());
+            store.supply().free(smallKeys.get(i), 1, store.epoch());
         }
         assertEquals(List.of(), PageCheck.check(store).problems());
     }
@@ -256,7 +256,7 @@ final class FullDiskTest {
             store.checkpoint();
         }
         while (store.map().find(1) >= 0) {
-            store.allocate(1);
+            store.supply().allocate(1);
         }
         assertThrows(StorageException.class, store::begin);
         model.assertSame(store.tree(0).cursor());

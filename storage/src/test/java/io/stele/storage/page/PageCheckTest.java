@@ -26,7 +26,7 @@ final class PageCheckTest {
 
     @Test
     void shouldFindABlockThatIsNeitherReachableNorFree() {
-        shouldFind("is neither reachable nor free", tree -> store.allocate(1));
+        shouldFind("is neither reachable nor free", tree -> store.supply().allocate(1));
     }
 
     @Test

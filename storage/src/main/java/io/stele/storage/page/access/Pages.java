@@ -113,6 +113,10 @@ public final class Pages {
         return blockBytes;
     }
 
+    public int blocksFor(int bytes) {
+        return Math.max(1, (bytes + blockBytes - 1) / blockBytes);
+    }
+
     public UnsafeBuffer buffer(int block) {
         return buffers[block >>> regionShift];
     }
