@@ -3,6 +3,14 @@ package io.stele.systemtests.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.config.AuthConfig;
+import io.stele.server.config.BackupConfig;
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.FrontEndConfig;
+import io.stele.server.config.LaunchSettings;
+import io.stele.server.config.MemberRules;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.config.TracingConfig;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +28,25 @@ class ReleasedApiTest {
         List<String> released = Files.readAllLines(release.fixture("api.txt"));
         assertTrue(released.contains("io.stele.client.SteleClient class"));
         assertEquals("", String.join("\n", incompatibilities(released)));
+    }
+
+    /** Every constructor has to be kept for ever, so a new setting goes into {@link LaunchSettings} instead. */
+    @Test
+    void shouldAddNoConstructorToTheSettingsRecords() throws Exception {
+        List<String> released = Files.readAllLines(Release.V0_5_0.fixture("api.txt"));
+        for (Class<?> type : List.of(
+                ServerConfig.class,
+                ClusterConfig.class,
+                FrontEndConfig.class,
+                AuthConfig.class,
+                BackupConfig.class,
+                TracingConfig.class,
+                MemberRules.class)) {
+            List<String> added = ApiSignatures.of(type.getName()).stream()
+                    .filter(line -> line.contains(" constructor ") && !released.contains(line))
+                    .toList();
+            assertEquals(List.of(), added);
+        }
     }
 
     @Test
