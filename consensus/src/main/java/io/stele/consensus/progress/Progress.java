@@ -75,10 +75,6 @@ public final class Progress {
         return next;
     }
 
-    public Inflights inflights() {
-        return inflights;
-    }
-
     public RoundTrip roundTrip() {
         return roundTrip;
     }

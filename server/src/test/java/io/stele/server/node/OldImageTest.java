@@ -122,8 +122,10 @@ final class OldImageTest {
         Superblock leaders = cluster.leader().node.superblock();
         Member reverted = cluster.follower();
         cluster.rounds(200);
-        leaders.savePeer(
+        leaders.notePeer(
                 reverted.id(), reverted.node.superblock().incarnation() + 5, leaders.peerBootId(reverted.id()));
+        leaders.saveNotes();
+        leaders.takeNotes();
         IllegalStateException end = assertThrows(IllegalStateException.class, () -> cluster.rounds(5_000));
         assertTrue(end.getMessage().contains("rollback of the running process"), end.getMessage());
     }

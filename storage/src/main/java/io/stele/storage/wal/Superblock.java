@@ -304,12 +304,6 @@ public final class Superblock implements AutoCloseable {
         save(next);
     }
 
-    /** Saves a peer's incarnation durably. If the table is full, another peer is evicted. */
-    public void savePeer(long peerId, long peerIncarnation, long peerBootId) {
-        notePeer(peerId, peerIncarnation, peerBootId);
-        save(noted);
-    }
-
     /** Stages the member's incarnation number for the next save. */
     public void noteIncarnation(long newIncarnation) {
         assert newIncarnation > content.incarnation;
@@ -318,7 +312,7 @@ public final class Superblock implements AutoCloseable {
         noted = next;
     }
 
-    /** Stages a peer's incarnation for the next save. */
+    /** Stages a peer's incarnation for the next save. If the table is full, another peer is evicted. */
     public void notePeer(long peerId, long peerIncarnation, long peerBootId) {
         SuperblockContent next = noted.next();
         next.peer(peerId, peerIncarnation, peerBootId);

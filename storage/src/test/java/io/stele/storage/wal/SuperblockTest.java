@@ -112,7 +112,9 @@ class SuperblockTest {
     void shouldPersistTheMaximumNumberOfPeers() {
         try (Superblock superblock = Superblock.open(store)) {
             for (int peer = 1; peer <= 31; peer++) {
-                superblock.savePeer(peer, 100 + peer, 200 + peer);
+                superblock.notePeer(peer, 100 + peer, 200 + peer);
+                superblock.saveNotes();
+                superblock.takeNotes();
             }
         }
         try (Superblock superblock = Superblock.open(store)) {

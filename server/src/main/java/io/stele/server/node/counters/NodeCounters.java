@@ -24,8 +24,6 @@ public final class NodeCounters {
     private long failedReadIndexCount;
     private long leaseRenewalCount;
 
-    private long appliedCount;
-
     public NodeCounters() {}
 
     public void onCycle(long gapNs) {
@@ -33,7 +31,6 @@ public final class NodeCounters {
     }
 
     public void onApplied(long sinceProposedNs) {
-        appliedCount++;
         proposals.recordValue(Math.min(Math.max(sinceProposedNs, 0), LATENCY_NS_MAX));
     }
 
@@ -103,11 +100,6 @@ public final class NodeCounters {
 
     public long connectionCount() {
         return connectionCount;
-    }
-
-    /** Writes of this node's clients that were applied. */
-    public long appliedCount() {
-        return appliedCount;
     }
 
     /** The time from admission to apply, for the writes of this node's clients. */

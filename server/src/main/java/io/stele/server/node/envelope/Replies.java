@@ -32,7 +32,6 @@ public final class Replies {
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
 
     private long waitingBytes;
-    private long slowClientsClosed;
 
     Replies(ClientLink link) {
         this.link = link;
@@ -80,7 +79,6 @@ public final class Replies {
     private void close(long connectionId, Waiting queue) {
         drop(queue);
         queue.isClosed = true;
-        slowClientsClosed++;
         link.close(connectionId, GoodbyeReason.SLOW_READER.value(), "replies are not being read");
     }
 
@@ -152,10 +150,6 @@ public final class Replies {
 
     int waitingCount() {
         return waiting.size();
-    }
-
-    long slowClientsClosed() {
-        return slowClientsClosed;
     }
 
     private static int counted(int length) {

@@ -129,7 +129,6 @@ final class RepliesTest {
         }
         assertEquals(50L, link.closed.get(0));
         assertTrue(link.closed.size() > 1 && link.closed.size() < 100, link.closed.size() + " closed");
-        assertEquals(link.closed.size(), replies.slowClientsClosed());
         for (long id = 1; id <= 100; id++) {
             replies.onDisconnected(id);
         }
