@@ -215,6 +215,12 @@
         <groupId>io.stele</groupId>
         <artifactId>stele-index</artifactId>
         <version>${project.version}</version>
+        <classifier>sim</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-index</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>
@@ -551,7 +557,7 @@
         <enforcer.skip>true</enforcer.skip>
       </properties>
     </profile>
-    <!-- Simulated disks and networks go into a jar of their own (classifier "sim"), never into a production jar. -->
+    <!-- Simulated disks, networks and indexes go into a jar of their own (classifier "sim"), never into a production jar. -->
     <profile>
       <id>simulation-jar</id>
       <activation>

@@ -79,6 +79,12 @@
       <classifier>sim</classifier>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-index</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

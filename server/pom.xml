@@ -79,6 +79,12 @@
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
+      <artifactId>stele-index</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
       <classifier>sim</classifier>
       <scope>test</scope>

@@ -35,6 +35,11 @@
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
+      <artifactId>stele-index</artifactId>
+      <classifier>sim</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
       <classifier>sim</classifier>
     </dependency>

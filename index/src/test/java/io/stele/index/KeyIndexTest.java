@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.stele.index.sim.HeapKeyIndex;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;

@@ -3,8 +3,8 @@ package io.stele.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.index.KeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.machine.kv.ReplyEncoder;

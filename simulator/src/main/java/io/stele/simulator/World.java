@@ -1,6 +1,6 @@
 package io.stele.simulator;
 
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.node.agent.Wakeable;

@@ -13,7 +13,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.model.Request;
 import io.stele.server.config.ConfigException;

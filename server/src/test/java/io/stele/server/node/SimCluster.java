@@ -3,7 +3,7 @@ package io.stele.server.node;
 import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
 import io.stele.machine.model.Reply;

@@ -2,8 +2,8 @@ package io.stele.server.watch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.index.KeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.machine.auth.Principal;
 import io.stele.machine.index.Selection;

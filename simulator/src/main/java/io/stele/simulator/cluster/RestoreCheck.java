@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
 import io.stele.backup.restore.Target;
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;

@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.consensus.Role;
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;

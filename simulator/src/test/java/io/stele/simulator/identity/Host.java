@@ -1,6 +1,6 @@
 package io.stele.simulator.identity;
 
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
-import io.stele.index.HeapKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;

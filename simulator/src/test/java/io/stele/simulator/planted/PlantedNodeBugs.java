@@ -3,9 +3,9 @@ package io.stele.simulator.planted;
 import static io.stele.simulator.planted.FlawedClients.compaction;
 import static io.stele.simulator.planted.FlawedClients.is;
 
-import io.stele.index.HeapKeyIndex;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.simulator.Ports;
 import io.stele.simulator.planted.FlawedClients.Flaw;
 import io.stele.transport.ReplySplitter;

@@ -3,7 +3,7 @@ package io.stele.simulator.recipes;
 import static io.stele.simulator.recipes.Events.MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.index.HeapKeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.record.RevisionView;
 import io.stele.server.config.ClusterConfig;

@@ -1,5 +1,8 @@
-package io.stele.index;
+package io.stele.index.sim;
 
+import io.stele.index.IndexContext;
+import io.stele.index.KeyIndex;
+import io.stele.index.KeyRecord;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;

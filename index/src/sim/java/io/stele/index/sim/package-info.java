@@ -1,0 +1,2 @@
+/** A deterministic key index, for the simulator and tests. */
+package io.stele.index.sim;
