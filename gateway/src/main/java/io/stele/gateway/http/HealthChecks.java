@@ -10,6 +10,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.ApiError;
+import io.stele.transport.JsonString;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ final class HealthChecks {
         call.reply(
                 reason == null ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 HttpReplies.TEXT, // etcd sends this JSON as text/plain
-                "{\"health\":\"" + (reason == null) + "\",\"reason\":" + Json.quoted(reason == null ? "" : reason)
+                "{\"health\":\"" + (reason == null) + "\",\"reason\":" + JsonString.quoted(reason == null ? "" : reason)
                         + (reason == null ? "}" : "}\n"));
     }
 

@@ -10,6 +10,7 @@ import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.JsonString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,10 +145,6 @@ final class Json {
     /** An error body in the format of etcd's JSON gateway. */
     static String failure(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
-        return "{\"code\":" + status.getCode().value() + ",\"message\":" + quoted(text) + "}";
-    }
-
-    static String quoted(String text) {
-        return JsonPrinter.quoted(text);
+        return "{\"code\":" + status.getCode().value() + ",\"message\":" + JsonString.quoted(text) + "}";
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.gateway.v2;
 
+import io.stele.transport.JsonString;
 import java.time.Instant;
-import java.util.Locale;
 
 /** Writes v2 responses with etcd's field names, field order and escaping. */
 final class KeysJson {
@@ -18,8 +18,8 @@ final class KeysJson {
     static String error(KeysException failure) {
         KeysJson json = new KeysJson(0);
         json.out.append("{\"errorCode\":").append(failure.error.code);
-        json.out.append(",\"message\":").append(quoted(failure.error.text));
-        json.out.append(",\"cause\":").append(quoted(failure.cause));
+        json.out.append(",\"message\":").append(JsonString.quotedForHtml(failure.error.text));
+        json.out.append(",\"cause\":").append(JsonString.quotedForHtml(failure.cause));
         json.out.append(",\"index\":").append(failure.index).append('}');
         return json.out.toString();
     }
@@ -61,7 +61,8 @@ final class KeysJson {
         if (node.isDirectory()) {
             out.append(",\"dir\":true");
         } else {
-            out.append(",\"value\":").append(quoted(node.value().toStringUtf8()));
+            out.append(",\"value\":")
+                    .append(JsonString.quotedForHtml(node.value().toStringUtf8()));
         }
         if (node.expiresMs() != 0) {
             out.append(",\"expiration\":\"").append(Instant.ofEpochMilli(node.expiresMs()));
@@ -74,7 +75,7 @@ final class KeysJson {
     }
 
     private void key(KeyPath path) {
-        out.append("{\"key\":").append(quoted(path.toString()));
+        out.append("{\"key\":").append(JsonString.quotedForHtml(path.toString()));
     }
 
     /** Starts the root directory, which has no stored node. */
@@ -108,27 +109,5 @@ final class KeysJson {
 
     String end() {
         return out.append('}').toString();
-    }
-
-    /** Quotes as Go's encoder does, which also escapes the characters that could end an HTML script. */
-    static String quoted(String text) {
-        StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                quoted.append('\\').append(c);
-            } else if (c == '\n') {
-                quoted.append("\\n");
-            } else if (c == '\r') {
-                quoted.append("\\r");
-            } else if (c == '\t') {
-                quoted.append("\\t");
-            } else if (c < ' ' || c == '<' || c == '>' || c == '&' || c == 0x2028 || c == 0x2029) {
-                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
     }
 }

@@ -7,6 +7,7 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
+import io.stele.transport.JsonString;
 import io.stele.transport.client.Caller;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
@@ -32,7 +33,7 @@ final class MemberPages {
     private void onFailure(Status status) {
         sink.json(
                 Statuses.isAuthFailure(status) ? 401 : 503,
-                "{\"message\":" + KeysJson.quoted(String.valueOf(status.getDescription())) + "}\n");
+                "{\"message\":" + JsonString.quotedForHtml(String.valueOf(status.getDescription())) + "}\n");
     }
 
     HttpSite.Opened open(HttpMethod method, String path) {
@@ -83,7 +84,7 @@ final class MemberPages {
     }
 
     private String self(StatusResponse status) {
-        return "{\"name\":" + KeysJson.quoted(memberName) + ",\"id\":\""
+        return "{\"name\":" + JsonString.quotedForHtml(memberName) + ",\"id\":\""
                 + Long.toHexString(status.getHeader().getMemberId()) + "\",\"state\":\""
                 + (leads(status) ? "StateLeader" : "StateFollower") + "\",\"startTime\":\""
                 + Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime())
@@ -116,11 +117,11 @@ final class MemberPages {
 
     private static String member(Member member) {
         return "{\"id\":\"" + Long.toHexString(member.getID()) + "\",\"name\":"
-                + KeysJson.quoted(member.getName()) + ",\"peerURLs\":" + urls(member.getPeerURLsList())
+                + JsonString.quotedForHtml(member.getName()) + ",\"peerURLs\":" + urls(member.getPeerURLsList())
                 + ",\"clientURLs\":" + urls(member.getClientURLsList()) + '}';
     }
 
     private static String urls(List<String> urls) {
-        return urls.stream().map(KeysJson::quoted).collect(Collectors.joining(",", "[", "]"));
+        return urls.stream().map(JsonString::quotedForHtml).collect(Collectors.joining(",", "[", "]"));
     }
 }

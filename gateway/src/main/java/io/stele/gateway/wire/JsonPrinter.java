@@ -7,9 +7,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.transport.JsonString;
 import java.util.ArrayDeque;
 import java.util.Base64;
-import java.util.Locale;
 
 /**
  * Prints an encoded response as etcd's JSON, one chunk at a time, and releases the response as it goes. Protobuf's
@@ -171,9 +171,10 @@ public final class JsonPrinter implements AutoCloseable {
                         .append('"');
             case UINT32 -> out.append(message.readVarint());
             case BOOL -> out.append(message.readVarint() != 0);
-            case STRING -> out.append(quoted(new String(message.readBytes((int) message.readVarint()), UTF_8)));
+            case STRING ->
+                out.append(JsonString.quoted(new String(message.readBytes((int) message.readVarint()), UTF_8)));
             case ENUM ->
-                out.append(quoted(field.getEnumType()
+                out.append(JsonString.quoted(field.getEnumType()
                         .findValueByNumber((int) message.readVarint())
                         .getName()));
             default -> throw new IllegalStateException("cannot print the type of " + field.getFullName());
@@ -188,24 +189,6 @@ public final class JsonPrinter implements AutoCloseable {
         if (bytesLeft == 0) {
             out.append('"');
         }
-    }
-
-    /** The text as a JSON string. */
-    public static String quoted(String text) {
-        StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                quoted.append('\\').append(c);
-            } else if (c == '\n') {
-                quoted.append("\\n");
-            } else if (c < ' ') {
-                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.EncoderBase;
+import io.stele.transport.JsonString;
 import io.stele.transport.Secrets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -30,19 +31,17 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     public byte[] encode(ILoggingEvent event) {
         StringBuilder line = new StringBuilder(256);
         line.append("{\"level\":");
-        quoted(line, event.getLevel().toString().toLowerCase(Locale.ROOT));
+        line.append(JsonString.quoted(event.getLevel().toString().toLowerCase(Locale.ROOT)));
         line.append(",\"ts\":");
-        quoted(line, TIME.format(event.getInstant().atOffset(ZoneOffset.UTC)));
+        line.append(JsonString.quoted(TIME.format(event.getInstant().atOffset(ZoneOffset.UTC))));
         line.append(",\"caller\":");
-        quoted(line, caller(event));
+        line.append(JsonString.quoted(caller(event)));
         line.append(",\"msg\":");
-        quoted(line, secrets.redact(event.getFormattedMessage()));
+        line.append(JsonString.quoted(secrets.redact(event.getFormattedMessage())));
         if (event.getThrowableProxy() != null) {
             line.append(",\"error\":");
-            quoted(
-                    line,
-                    secrets.redact(event.getThrowableProxy().getClassName() + ": "
-                            + event.getThrowableProxy().getMessage()));
+            line.append(JsonString.quoted(secrets.redact(event.getThrowableProxy()
+                            .getClassName() + ": " + event.getThrowableProxy().getMessage())));
         }
         return line.append("}\n").toString().getBytes(UTF_8);
     }
@@ -59,22 +58,5 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
                 + frames[0].getFileName()
                 + ':'
                 + frames[0].getLineNumber();
-    }
-
-    private static void quoted(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c == '\n') {
-                out.append("\\n");
-            } else if (c < ' ') {
-                out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                out.append(c);
-            }
-        }
-        out.append('"');
     }
 }

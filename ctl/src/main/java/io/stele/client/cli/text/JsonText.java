@@ -1,5 +1,6 @@
 package io.stele.client.cli.text;
 
+import io.stele.transport.JsonString;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -21,7 +22,7 @@ public final class JsonText {
 
     private JsonText name(String name) {
         separate();
-        quote(name);
+        out.append(JsonString.quotedForHtml(name));
         out.append(':');
         return this;
     }
@@ -123,7 +124,7 @@ public final class JsonText {
 
     public JsonText text(String name, String value) {
         name(name);
-        quote(value);
+        out.append(JsonString.quotedForHtml(value));
         return this;
     }
 
@@ -133,7 +134,7 @@ public final class JsonText {
 
     public JsonText text(String value) {
         separate();
-        quote(value);
+        out.append(JsonString.quotedForHtml(value));
         return this;
     }
 
@@ -155,31 +156,6 @@ public final class JsonText {
         out.append('"')
                 .append(Octets.of(Base64.getEncoder().encode(Octets.bytes(octets))))
                 .append('"');
-    }
-
-    private void quote(String octets) {
-        out.append('"');
-        for (int i = 0; i < octets.length(); i++) {
-            char c = octets.charAt(i);
-            switch (c) {
-                case '"', '\\' -> out.append('\\').append(c);
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                default -> plain(c);
-            }
-        }
-        out.append('"');
-    }
-
-    private void plain(char c) {
-        if (c < ' ' || c == '<' || c == '>' || c == '&') {
-            GoQuote.hex(out.append("\\u"), c, 4);
-        } else {
-            out.append(c);
-        }
     }
 
     @Override
