@@ -7,7 +7,7 @@ import io.stele.backup.Patience;
 import io.stele.backup.destination.BackupStorage;
 import io.stele.backup.destination.BackupStores;
 import io.stele.server.config.ConfigException;
-import io.stele.server.config.GoDuration;
+import io.stele.transport.GoDuration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;

@@ -2,12 +2,12 @@ package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.EtcdFlags;
-import io.stele.server.config.GoDuration;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
+import io.stele.transport.GoDuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
-import io.stele.server.config.GoDuration;
 import io.stele.server.config.InitialMember;
 import io.stele.server.lifecycle.Roster;
+import io.stele.transport.GoDuration;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.GoDuration;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

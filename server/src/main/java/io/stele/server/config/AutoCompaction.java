@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.GoDuration;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.GoDuration;
 import io.stele.transport.client.FaceSettings;
 import io.stele.transport.client.HttpAccess;
 import java.util.Arrays;

@@ -1,19 +1,12 @@
 package io.stele.client.cli.text;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
+import io.stele.transport.GoDuration;
 
 /**
  * Parses and formats numbers, booleans and durations as Go does, because etcdctl's users and their scripts rely on
  * that. Invalid text throws IllegalArgumentException with Go's error text.
  */
 public final class GoNumber {
-    private static final String[] UNITS = {"ns", "us", "\u00c2\u00b5s", "ms", "s", "m", "h"};
-    private static final long[] UNITS_NS = {
-        1, 1_000, 1_000, 1_000_000, 1_000_000_000L, 60_000_000_000L, 3_600_000_000_000L
-    };
-    private static final BigInteger NS_MAX = BigInteger.valueOf(Long.MAX_VALUE);
-
     private GoNumber() {}
 
     /** Parses a 64-bit integer. With radix 0, a prefix 0x, 0o or 0b selects it, and _ may separate digits. */
@@ -78,73 +71,8 @@ public final class GoNumber {
     }
 
     /** Nanoseconds of "1m30s", "1.5h", "300ms", "0". */
-    public static long parseDurationNs(String text) {
-        boolean negative = text.startsWith("-");
-        String rest = negative || text.startsWith("+") ? text.substring(1) : text;
-        if (rest.equals("0")) {
-            return 0;
-        }
-        if (rest.isEmpty()) {
-            throw invalidDuration(text);
-        }
-        BigInteger total = BigInteger.ZERO;
-        while (!rest.isEmpty()) {
-            int number = numberEnd(rest);
-            if (rest.substring(0, number).replace(".", "").isEmpty()) {
-                throw invalidDuration(text);
-            }
-            int unit = unitEnd(rest, number);
-            if (unit == number) {
-                throw new IllegalArgumentException("time: missing unit in duration " + GoQuote.quote(text));
-            }
-            total = total.add(part(rest.substring(0, number), rest.substring(number, unit), text));
-            rest = rest.substring(unit);
-        }
-        if (total.compareTo(NS_MAX) > 0) {
-            throw invalidDuration(text);
-        }
-        return negative ? -total.longValue() : total.longValue();
-    }
-
-    private static int numberEnd(String text) {
-        int whole = digitsEnd(text, 0);
-        return whole < text.length() && text.charAt(whole) == '.' ? digitsEnd(text, whole + 1) : whole;
-    }
-
-    private static int digitsEnd(String text, int from) {
-        int at = from;
-        while (at < text.length() && isDigit(text.charAt(at))) {
-            at++;
-        }
-        return at;
-    }
-
-    private static int unitEnd(String text, int from) {
-        int at = from;
-        while (at < text.length() && text.charAt(at) != '.' && !isDigit(text.charAt(at))) {
-            at++;
-        }
-        return at;
-    }
-
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
-    }
-
-    private static BigInteger part(String number, String unit, String text) {
-        for (int i = 0; i < UNITS.length; i++) {
-            if (UNITS[i].equals(unit)) {
-                return new BigDecimal(number.startsWith(".") ? "0" + number : number)
-                        .multiply(BigDecimal.valueOf(UNITS_NS[i]))
-                        .toBigInteger();
-            }
-        }
-        throw new IllegalArgumentException(
-                "time: unknown unit " + GoQuote.quote(unit) + " in duration " + GoQuote.quote(text));
-    }
-
-    private static IllegalArgumentException invalidDuration(String text) {
-        return new IllegalArgumentException("time: invalid duration " + GoQuote.quote(text));
+    public static long parseDurationNs(String octets) {
+        return GoDuration.parseSignedNs(Octets.text(octets), text -> GoQuote.quote(Octets.utf8(text)));
     }
 
     /** "1.778401ms", "5.0003s", "1m30s": as Go prints a duration. */
