@@ -16,6 +16,12 @@ public final class Crc32c {
     private byte[] scratch;
     private int nextWindow;
 
+    public static int ofArray(byte[] bytes, int offset, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, offset, length);
+        return (int) crc.getValue();
+    }
+
     public Crc32c begin() {
         crc.reset();
         return this;

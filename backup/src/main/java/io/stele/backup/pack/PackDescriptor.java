@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.backup.BackupException;
 import io.stele.storage.file.UnsupportedVersionException;
+import io.stele.transport.Crc32c;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * A packed file: a backup file that is compressed, encrypted or both. Little endian.
@@ -133,8 +133,6 @@ record PackDescriptor(byte[] identity) {
     }
 
     private static int crc(byte[] bytes, int from, int to) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, to - from);
-        return (int) crc.getValue();
+        return Crc32c.ofArray(bytes, from, to - from);
     }
 }

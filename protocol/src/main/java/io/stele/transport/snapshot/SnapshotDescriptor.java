@@ -2,7 +2,7 @@ package io.stele.transport.snapshot;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import java.util.zip.CRC32C;
+import io.stele.transport.Crc32c;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -98,7 +98,7 @@ public final class SnapshotDescriptor {
     }
 
     static int headerCrc(DirectBuffer buffer, int offset) {
-        return crc(buffer, offset + CLUSTER_OFFSET, HEADER_LENGTH - CLUSTER_OFFSET, new CRC32C());
+        return new Crc32c().of(buffer, offset + CLUSTER_OFFSET, HEADER_LENGTH - CLUSTER_OFFSET);
     }
 
     /** Writes the header in front of a chunk's bytes, which must already be in place. */
@@ -121,22 +121,9 @@ public final class SnapshotDescriptor {
     }
 
     private static int chunkCrc(DirectBuffer buffer, int offset, int length) {
-        CRC32C crc = new CRC32C();
-        crc(buffer, offset, CRC_OFFSET, crc);
-        return crc(buffer, offset + CHUNK_HEADER_LENGTH, length, crc);
-    }
-
-    private static int crc(DirectBuffer buffer, int offset, int length, CRC32C crc) {
-        buffer.boundsCheck(offset, length);
-        if (buffer.byteArray() != null) {
-            crc.update(buffer.byteArray(), buffer.wrapAdjustment() + offset, length);
-        } else if (buffer.byteBuffer() != null) {
-            crc.update(buffer.byteBuffer().duplicate().clear().slice(buffer.wrapAdjustment() + offset, length));
-        } else {
-            byte[] bytes = new byte[length];
-            buffer.getBytes(offset, bytes);
-            crc.update(bytes, 0, length);
-        }
-        return (int) crc.getValue();
+        return new Crc32c()
+                .update(buffer, offset, CRC_OFFSET)
+                .update(buffer, offset + CHUNK_HEADER_LENGTH, length)
+                .value();
     }
 }

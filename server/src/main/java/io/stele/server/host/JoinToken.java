@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
+import io.stele.transport.Crc32c;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.zip.CRC32C;
 
 /**
  * What a new host needs to find a member, to recognize its cluster and to be admitted. As text it is {@code stele1_}
@@ -78,9 +78,7 @@ public record JoinToken(ListenUrl issuer, String pin, String secret) {
     }
 
     private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - Integer.BYTES);
-        return (int) crc.getValue();
+        return Crc32c.ofArray(bytes, 0, bytes.length - Integer.BYTES);
     }
 
     @Override
