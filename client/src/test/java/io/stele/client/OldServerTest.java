@@ -1,13 +1,13 @@
 package io.stele.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stele.client.recipes.PrefixCache;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.ServerHelloEncoder;
@@ -76,7 +76,7 @@ final class OldServerTest {
                 do {
                     frame = new HeapBuffer(in.readNBytes(Integer.reverseBytes(in.readInt())));
                 } while (RequestFrame.templateId(frame, 0) != PutRequestDecoder.TEMPLATE_ID);
-                assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(frame, 0, frame.capacity()));
+                assertNull(RequestFrame.refusal(frame, 0, frame.capacity()));
             }
         }
     }

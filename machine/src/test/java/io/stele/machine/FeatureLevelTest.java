@@ -30,7 +30,6 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.NoOperationDecoder;
@@ -127,7 +126,7 @@ class FeatureLevelTest {
                         24 + random.nextInt(12),
                         random.nextInt(256));
                 int length = request.capacity();
-                if (RequestFrame.check(request, 0, length) == GoodbyeReason.CLOSING
+                if (RequestFrame.isValid(request, 0, length)
                         && fixture.machine().checks().validate(request, 0, length) == null
                         && router.route(type, request, 0, length) == Route.PROPOSE) {
                     fixture.applyAs(null, request);

@@ -26,7 +26,6 @@ import io.stele.storage.page.io.Fetch;
 import io.stele.transport.ApiError;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -77,7 +76,7 @@ public final class MachineFixture implements AutoCloseable {
     /** Validates the request, then applies or reads it, depending on its route. */
     public Reply ask(Request request) {
         int length = requests.encode(request, ++correlationId);
-        assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(requests.buffer(), 0, length));
+        assertNull(RequestFrame.refusal(requests.buffer(), 0, length));
         ApiError error = machine.checks().validate(requests.buffer(), 0, length);
         if (error != null) {
             return new Reply.Refusal(error.code().value(), error.text(), machine.revision());

@@ -18,8 +18,23 @@ public final class RequestFrame {
 
     private RequestFrame() {}
 
-    /** Returns {@link GoodbyeReason#CLOSING} for a valid frame, else the reason to disconnect. Does not allocate. */
+    public static boolean isValid(DirectBuffer buffer, int offset, int length) {
+        return refusal(buffer, offset, length) == null;
+    }
+
+    /**
+     * Returns {@link GoodbyeReason#CLOSING} for a valid frame. Release 0.5.0 of {@code stele-client-etcd} calls this.
+     *
+     * @deprecated use {@link #isValid} or {@link #refusal}
+     */
+    @Deprecated
     public static GoodbyeReason check(DirectBuffer buffer, int offset, int length) {
+        GoodbyeReason refusal = refusal(buffer, offset, length);
+        return refusal == null ? GoodbyeReason.CLOSING : refusal;
+    }
+
+    /** The reason to disconnect, or null for a valid frame. Does not allocate. */
+    public static GoodbyeReason refusal(DirectBuffer buffer, int offset, int length) {
         if (length < MessageHeaderDecoder.ENCODED_LENGTH) {
             return GoodbyeReason.MALFORMED;
         }
@@ -33,7 +48,7 @@ public final class RequestFrame {
             return rootLength == MessageSequence.UNKNOWN ? GoodbyeReason.UNKNOWN_MESSAGE : GoodbyeReason.MALFORMED;
         }
         int end = templateId == TxnRequestDecoder.TEMPLATE_ID ? txnEnd(buffer, offset, limit, 1) : offset + rootLength;
-        return end == limit ? GoodbyeReason.CLOSING : GoodbyeReason.MALFORMED;
+        return end == limit ? null : GoodbyeReason.MALFORMED;
     }
 
     /** Whether the request gets a reply. A cancellation does not. */

@@ -1,6 +1,5 @@
 package io.stele.transport;
 
-import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.TraceContextDecoder;
@@ -32,7 +31,7 @@ public final class TracedFrame {
     /** Whether the first {@code length} bytes are exactly one well-formed request and a context. */
     public static boolean isValid(DirectBuffer frame, int length) {
         int requestLength = length - CONTEXT_LENGTH;
-        return RequestFrame.check(frame, 0, requestLength) == GoodbyeReason.CLOSING
+        return RequestFrame.isValid(frame, 0, requestLength)
                 && RequestFrame.templateId(frame, requestLength) == TraceContextDecoder.TEMPLATE_ID
                 && MessageSequence.measure(frame, requestLength, length) == CONTEXT_LENGTH;
     }

@@ -2,7 +2,8 @@ package io.stele.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,17 +34,17 @@ class RequestFrameTest {
     @Test
     void shouldAcceptOneRequestWithoutTrailingBytes() {
         int end = Requests.put(buffer, 0, 1, "key", new byte[100]);
-        assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(buffer, 0, end));
-        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.check(buffer, 0, end + 1));
-        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.check(buffer, 0, end - 1));
+        assertNull(RequestFrame.refusal(buffer, 0, end));
+        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.refusal(buffer, 0, end + 1));
+        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.refusal(buffer, 0, end - 1));
     }
 
     @Test
     void shouldAcceptNestedTransactionsOnlyWhole() {
         int end = nestedTxn();
-        assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(buffer, 0, end));
+        assertNull(RequestFrame.refusal(buffer, 0, end));
         for (int length = 0; length < end; length++) {
-            assertNotEquals(GoodbyeReason.CLOSING, RequestFrame.check(buffer, 0, length), "length " + length);
+            assertNotNull(RequestFrame.refusal(buffer, 0, length), "length " + length);
         }
     }
 
@@ -73,7 +74,7 @@ class RequestFrameTest {
             for (int i = 1; i <= depth; i++) {
                 end = Requests.txn(buffer, end, 0, i == depth ? 0 : 1, 0);
             }
-            boolean good = RequestFrame.check(buffer, 0, end) == GoodbyeReason.CLOSING;
+            boolean good = RequestFrame.isValid(buffer, 0, end);
             assertEquals(depth <= RequestFrame.TXN_DEPTH_MAX, good, "depth " + depth);
         }
     }
@@ -81,19 +82,20 @@ class RequestFrameTest {
     @Test
     void shouldRefuseCountsThatDoNotAddUp() {
         int end = Requests.txn(buffer, 0, -1, -1, -1);
-        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.check(buffer, 0, end));
+        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.refusal(buffer, 0, end));
         end = Requests.txn(buffer, 0, 1, 0, 0);
         end = Requests.put(buffer, end, 0, "not a compare", new byte[0]);
-        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.check(buffer, 0, end));
+        assertEquals(GoodbyeReason.MALFORMED, RequestFrame.refusal(buffer, 0, end));
     }
 
     @Test
     void shouldRefuseRepliesHandshakesAndUnknownMessages() {
-        assertEquals(GoodbyeReason.UNKNOWN_MESSAGE, RequestFrame.check(buffer, 0, Requests.txnReply(buffer, 0, 1, 0)));
+        assertEquals(
+                GoodbyeReason.UNKNOWN_MESSAGE, RequestFrame.refusal(buffer, 0, Requests.txnReply(buffer, 0, 1, 0)));
         Requests.put(buffer, 0, 1, "key", new byte[1]);
         for (int templateId : new int[] {0, 1, 2, 3, 9, 14, 50, 110, 255, 256, 65535}) {
             buffer.putShort(2, (short) templateId);
-            assertEquals(GoodbyeReason.UNKNOWN_MESSAGE, RequestFrame.check(buffer, 0, 46), "template " + templateId);
+            assertEquals(GoodbyeReason.UNKNOWN_MESSAGE, RequestFrame.refusal(buffer, 0, 46), "template " + templateId);
         }
     }
 
@@ -111,7 +113,7 @@ class RequestFrameTest {
             }
             // A buffer of exactly the frame's length: a read beyond it throws.
             UnsafeBuffer frame = new UnsafeBuffer(bytes);
-            if (RequestFrame.check(frame, 0, end) == GoodbyeReason.CLOSING) {
+            if (RequestFrame.isValid(frame, 0, end)) {
                 accepted++;
                 MessageSequence sequence = new MessageSequence().wrap(frame, 0, end);
                 while (sequence.next()) {

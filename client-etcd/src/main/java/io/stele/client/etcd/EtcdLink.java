@@ -19,7 +19,6 @@ import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.DefragmentRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.DowngradeRequestDecoder;
-import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.HashKvRequestDecoder;
 import io.stele.transport.codec.IndexCreateRequestDecoder;
 import io.stele.transport.codec.IndexDropRequestDecoder;
@@ -151,7 +150,7 @@ final class EtcdLink implements Network.Link {
     public void send(byte[] frame, String traceparent) {
         guarded(() -> {
             HeapBuffer buffer = new HeapBuffer(frame);
-            if (RequestFrame.check(buffer, 0, frame.length) != GoodbyeReason.CLOSING) {
+            if (!RequestFrame.isValid(buffer, 0, frame.length)) {
                 throw new MalformedMessageException("the frame is not a request");
             }
             MessageSequence request = new MessageSequence().first(buffer, 0, frame.length);

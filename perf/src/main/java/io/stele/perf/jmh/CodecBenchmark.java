@@ -62,7 +62,7 @@ public class CodecBenchmark {
 
     @Benchmark
     public GoodbyeReason check() {
-        return RequestFrame.check(frame, 0, frameLength);
+        return RequestFrame.refusal(frame, 0, frameLength);
     }
 
     @Benchmark

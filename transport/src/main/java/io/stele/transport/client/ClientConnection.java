@@ -374,10 +374,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             in.skipBytes(LENGTH_LENGTH + length);
             return true;
         }
-        GoodbyeReason verdict = RequestFrame.check(view, 0, length);
-        boolean hasContext = verdict != GoodbyeReason.CLOSING;
+        GoodbyeReason refusal = RequestFrame.refusal(view, 0, length);
+        boolean hasContext = refusal != null;
         if (hasContext && !TracedFrame.isValid(view, length)) {
-            goodbye(verdict, "a frame of " + length + " bytes is not a valid request");
+            goodbye(refusal, "a frame of " + length + " bytes is not a valid request");
             return true;
         }
         if (RequestFrame.templateId(view, 0) == PingRequestDecoder.TEMPLATE_ID) {

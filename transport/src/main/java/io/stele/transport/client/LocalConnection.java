@@ -71,7 +71,7 @@ public final class LocalConnection implements Recipient {
         if (isClosed) {
             return SendResult.CLOSED;
         }
-        assert RequestFrame.check(request, offset, length + tail.capacity()) == GoodbyeReason.CLOSING : "not a request";
+        assert RequestFrame.isValid(request, offset, length + tail.capacity()) : "not a request";
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
         if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length, tail)) {
             if (onCapacity == null) {

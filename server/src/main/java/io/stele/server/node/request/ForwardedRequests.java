@@ -22,7 +22,6 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.TraceParent;
-import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingReplyDecoder;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
@@ -335,7 +334,7 @@ final class ForwardedRequests {
 
     /** A client's request, or an internal type that followers propose. */
     private static boolean isForwardable(DirectBuffer source, int offset, int length) {
-        return RequestFrame.check(source, offset, length) == GoodbyeReason.CLOSING
+        return RequestFrame.isValid(source, offset, length)
                 || (MessageSequence.measure(source, offset, offset + length) == length
                         && (RequestType.of(source, offset) == RequestType.TOKEN
                                 || RequestType.of(source, offset) == RequestType.STOP_QUEUE));

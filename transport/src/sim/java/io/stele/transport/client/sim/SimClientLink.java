@@ -153,9 +153,9 @@ public final class SimClientLink implements ClientLink {
 
     void offer(SimClient client, Caller sender, byte[] frame) {
         UnsafeBuffer view = new UnsafeBuffer(frame);
-        GoodbyeReason verdict = RequestFrame.check(view, 0, frame.length);
-        if (verdict != GoodbyeReason.CLOSING) {
-            throw new MalformedMessageException("a simulated client sent nonsense: " + verdict);
+        GoodbyeReason refusal = RequestFrame.refusal(view, 0, frame.length);
+        if (refusal != null) {
+            throw new MalformedMessageException("a simulated client sent nonsense: " + refusal);
         }
         events.add(new Event(Kind.REQUEST, client, sender, view));
     }
