@@ -188,8 +188,8 @@ public final class Reads {
     }
 
     /** Has the next slice of a range in {@code reply} leave its long values out. */
-    public ValueGaps leaveGaps(ReplyEncoder reply) {
-        return new ValueGaps(space, reply);
+    public ValueGaps leaveGaps(ReplyEncoder reply, int valueLengthMin) {
+        return new ValueGaps(space, reply, valueLengthMin);
     }
 
     private HistoryHold hold(long revision) {

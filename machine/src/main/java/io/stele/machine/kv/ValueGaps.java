@@ -18,10 +18,11 @@ public final class ValueGaps {
     private final ExtentCopy copy;
     private final List<Gap> gaps = new ArrayList<>();
     private final RevisionView version = new RevisionView();
-    private int length;
+    private final int valueLengthMin;
 
     /** Applies to the frame that is written into {@code reply} next. */
-    public ValueGaps(KeySpace space, ReplyEncoder reply) {
+    public ValueGaps(KeySpace space, ReplyEncoder reply, int valueLengthMin) {
+        this.valueLengthMin = valueLengthMin;
         this.space = space;
         this.reply = reply;
         copy = space.newCopy();
@@ -34,10 +35,9 @@ public final class ValueGaps {
         int missing = space.revisions.foundValueLength() - version.slice.length();
         if (missing > 0) {
             int offset = reply.nextValueOffset(version.keyLength());
-            if (space.revisions.copyFoundLater(copy, version.slice, offset)) {
+            if (missing >= valueLengthMin && space.revisions.copyFoundLater(copy, version.slice, offset)) {
                 reply.keyAndGap(version, missing, main, sub);
                 gaps.add(new Gap(offset, main, sub));
-                length += missing;
                 return;
             }
             space.revisions.foundValue(version.slice);
@@ -46,9 +46,8 @@ public final class ValueGaps {
         reply.keyValue(version, main, sub);
     }
 
-    /** The bytes that are left out. */
-    public int length() {
-        return length;
+    public boolean isEmpty() {
+        return gaps.isEmpty();
     }
 
     /** Hands the frame to a reader thread until {@code fetch} has ended. */

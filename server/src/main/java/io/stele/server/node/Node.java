@@ -163,7 +163,7 @@ public final class Node implements AutoCloseable {
         state.readers(readers);
     }
 
-    /** Has the readers also copy the values of a long range, where a slice has this many bytes of them. */
+    /** Has the readers also copy the values of a long range, from this length on. */
     public void copyOnReaders(int lengthMin) {
         pipeline.copyOnReaders(lengthMin);
     }

@@ -24,8 +24,8 @@ public final class NodeThreads implements AutoCloseable {
     private static final long BACKGROUND_YIELD_NS = 0;
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Copying less takes the node no longer than waking a reader thread. */
-    private static final int COPIED_LENGTH_MIN = 32 * 1024;
+    /** The node needs longer to find a shorter value than to copy it, and would gain nothing. */
+    private static final int COPIED_LENGTH_MIN = 16 * 1024;
 
     /** Keeps a failed agent from running again on half-updated state. */
     private final class Guarded implements Agent {

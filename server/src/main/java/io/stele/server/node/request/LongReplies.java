@@ -111,7 +111,7 @@ final class LongReplies {
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
     private final SliceBuffers sliceBuffers = new SliceBuffers();
 
-    /** The least bytes of a slice's values that go to a reader thread; 0 if none do. */
+    /** The shortest value that a reader thread copies; 0 if they copy none. */
     private int copiedLengthMin;
 
     private int openCount;
@@ -407,8 +407,9 @@ final class LongReplies {
         if (!reply.source().fetch(reply.fetch, bytes)) {
             return reply.fetch.isWaiting() ? 1 : 0; // a probe that has missed took time too
         }
-        SliceBuffers.Slot slot =
-                mayCopyOnReader(reply) ? sliceBuffers.take(state.machine().reads(), responder.raftTerm()) : null;
+        SliceBuffers.Slot slot = mayCopyOnReader(reply)
+                ? sliceBuffers.take(state.machine().reads(), responder.raftTerm(), copiedLengthMin)
+                : null;
         if (slot != null) {
             return beginCopy(turn, reply, slot, bytes);
         }
@@ -448,7 +449,7 @@ final class LongReplies {
         responder.beginReply();
         slot.hasMore = reply.read().next(slot.frame, bytes);
         responder.sendPart(reply.request()); // sends nothing, and charges the time to the client
-        if (slot.gaps.length() < copiedLengthMin) {
+        if (slot.gaps.isEmpty()) {
             return sendCopied(turn, reply);
         }
         slot.gaps.start(reply.fetch);

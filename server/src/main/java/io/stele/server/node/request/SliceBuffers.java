@@ -37,7 +37,7 @@ final class SliceBuffers {
     private final List<Slot> slots = new ArrayList<>();
 
     /** An empty slot whose next slice leaves gaps; null if there is none. */
-    Slot take(Reads reads, long raftTerm) {
+    Slot take(Reads reads, long raftTerm, int valueLengthMin) {
         Slot free = null;
         long capacity = 0;
         for (int i = 0; i < slots.size(); i++) {
@@ -59,7 +59,7 @@ final class SliceBuffers {
         free.isTaken = true;
         free.frame.reset();
         free.frame.raftTerm(raftTerm);
-        free.gaps = reads.leaveGaps(free.frame);
+        free.gaps = reads.leaveGaps(free.frame, valueLengthMin);
         return free;
     }
 }
