@@ -47,7 +47,7 @@ public final class MemoryReturn {
 
     MemoryReturn(Usage usage, long nowNs) {
         this.usage = usage;
-        beginInterval(nowNs);
+        beginInterval(nowNs, usage.cpuNs());
     }
 
     /** Collects the garbage and returns the free memory at once. */
@@ -65,17 +65,19 @@ public final class MemoryReturn {
         if (elapsedNs < INTERVAL_NS) {
             return;
         }
-        boolean isQuiet = (usage.cpuNs() - cpuNs) * QUIET_SHARE < elapsedNs;
+        long usedNs = usage.cpuNs(); // reads a file for each thread
+        boolean isQuiet = (usedNs - cpuNs) * QUIET_SHARE < elapsedNs;
         if (isQuiet && usage.residentBytes() - floorBytes >= GROWTH_BYTES_MIN) {
             usage.giveBack();
+            usedNs = usage.cpuNs();
             floorBytes = Long.MAX_VALUE;
         }
-        beginInterval(nowNs);
+        beginInterval(nowNs, usedNs);
     }
 
-    private void beginInterval(long nowNs) {
+    private void beginInterval(long nowNs, long usedNs) {
         intervalBeganNs = nowNs;
-        cpuNs = usage.cpuNs();
+        cpuNs = usedNs;
         floorBytes = Math.min(floorBytes, usage.residentBytes());
     }
 
