@@ -6,6 +6,7 @@ import io.stele.perf.option.DurationConverter;
 import io.stele.perf.report.Comparison;
 import io.stele.perf.report.Summary;
 import io.stele.perf.versus.ChurnSuite;
+import io.stele.perf.versus.ConditionsSuite;
 import io.stele.perf.versus.EverydaySuite;
 import io.stele.perf.versus.LargeSuite;
 import io.stele.perf.versus.LatencySuite;
@@ -74,6 +75,7 @@ public final class BenchCommand implements Callable<Integer> {
         CommandLine versus = new CommandLine(new VersusCommand());
         root.addSubcommand(versus);
         versus.addSubcommand(new ProductionSuite());
+        versus.addSubcommand(new ConditionsSuite());
         for (Class<?> suite : List.of(EverydaySuite.class, LatencySuite.class, LargeSuite.class, ChurnSuite.class)) {
             versus.addSubcommand(new CommandLine(suite));
             CommandLine alias = new CommandLine(suite); // its name in release 0.3.0

@@ -42,20 +42,18 @@ public final class BenchCluster implements AutoCloseable {
     private Access access = Access.PLAINTEXT;
 
     /** Does not start the members. */
-    BenchCluster(Side side, Path directory, int members, boolean isSecure) throws IOException {
+    BenchCluster(Side side, Path directory, int members, boolean isSecure, MemberHosts hosts) throws IOException {
         this.side = side;
         this.directory = Files.createDirectories(directory);
         this.isSecure = isSecure;
         List<String> flags = new ArrayList<>(List.of("--quota-backend-bytes=" + (64L << 30)));
-        flags.addAll(isSecure ? createCertificates() : List.of());
+        if (isSecure) {
+            flags.addAll(createCertificates());
+            flags.add("--bcrypt-cost=4"); // every connection logs in, and no row measures that
+        }
         flags.addAll(side.flags());
         processes = new ProcessCluster(
-                Program.of(side.program()),
-                directory,
-                members,
-                flags,
-                MemberHosts.LOOPBACK,
-                isSecure ? "https" : "http");
+                Program.of(side.program()), directory, members, flags, hosts, isSecure ? "https" : "http");
         endpoints = processes.endpoints();
     }
 

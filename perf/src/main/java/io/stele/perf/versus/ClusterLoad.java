@@ -44,7 +44,7 @@ final class ClusterLoad implements AutoCloseable {
         this.cluster = cluster;
         this.board = board;
         this.isNative = isNative;
-        String protocol = isNative ? cluster.side().name() : "etcd";
+        String protocol = isNative && cluster.side().admin() == ClusterAdmin.STELE ? "stele" : "etcd";
         target = Targets.open(protocol, endpoints, cluster.access(), CONNECTIONS, 1);
         try {
             runner = new LoadRunner(target, CONNECTIONS);

@@ -1,5 +1,6 @@
 package io.stele.perf.versus;
 
+import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ScratchDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,6 +28,7 @@ public final class ComparisonRunner {
     private final Path directory;
     private final Scoreboard board;
     private final List<BenchCluster> clusters = new ArrayList<>();
+    private MemberHosts hosts = MemberHosts.LOOPBACK;
 
     private ComparisonRunner(Path directory, Scoreboard board) {
         this.directory = directory;
@@ -65,6 +67,11 @@ public final class ComparisonRunner {
         }
     }
 
+    /** Where the members of later clusters run. Certificates are issued for loopback only. */
+    void hosts(MemberHosts value) {
+        hosts = value;
+    }
+
     Path directory() {
         return directory;
     }
@@ -83,7 +90,7 @@ public final class ComparisonRunner {
 
     /** A cluster whose members have not been started. */
     BenchCluster configure(String name, Side side, int members, boolean isSecure) throws IOException {
-        BenchCluster cluster = new BenchCluster(side, directory.resolve(name), members, isSecure);
+        BenchCluster cluster = new BenchCluster(side, directory.resolve(name), members, isSecure, hosts);
         clusters.add(cluster);
         return cluster;
     }

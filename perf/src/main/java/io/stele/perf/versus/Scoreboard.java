@@ -33,11 +33,12 @@ public final class Scoreboard {
 
     private record Row(String label, Unit unit) {}
 
-    private record Figure(ClusterAdmin server, double value, double cpuNsPerRequest) {}
+    private record Figure(boolean isBaseline, double value, double cpuNsPerRequest) {}
 
     private final Map<Row, List<Figure>> rows = new LinkedHashMap<>();
     private final PrintWriter out;
     private long failedCount;
+    private String baseline = "etcd";
 
     public Scoreboard(PrintWriter out) {
         this.out = out;
@@ -50,7 +51,8 @@ public final class Scoreboard {
 
     void add(Side side, String label, Unit unit, double value, double cpuNsPerRequest) {
         rows.computeIfAbsent(new Row(label, unit), row -> new ArrayList<>())
-                .add(new Figure(side.admin(), value, cpuNsPerRequest));
+                .add(new Figure(side.isBaseline(), value, cpuNsPerRequest));
+        baseline = side.isBaseline() ? side.name() : baseline;
         String cpu = Double.isNaN(cpuNsPerRequest) ? "" : ", " + Figures.time(cpuNsPerRequest) + " CPU per request";
         print(side, label + ": " + unit.format.apply(value) + cpu);
     }
@@ -60,6 +62,17 @@ public final class Scoreboard {
             failedCount += count;
             print(side, count + " requests failed: " + reason);
         });
+    }
+
+    /** Counts as a failure if Stele's median is worse than this multiple of the other server's. */
+    void require(Side stele, String label, Unit unit, double multiple) {
+        List<Figure> figures = rows.get(new Row(label, unit));
+        double own = median(figures, false, Figure::value);
+        double bound = multiple * median(figures, true, Figure::value);
+        if (unit == Unit.RATE ? own < bound : own > bound) {
+            failedCount++;
+            print(stele, label + ": " + unit.format.apply(own) + " misses the required " + unit.format.apply(bound));
+        }
     }
 
     boolean isEmpty() {
@@ -79,7 +92,8 @@ public final class Scoreboard {
             lines.add(line);
         });
         return TextTable.format(
-                List.of("median", "Stele", "etcd", "ratio", "Stele CPU/request", "etcd CPU/request", "ratio"), lines);
+                List.of("median", "Stele", baseline, "ratio", "Stele CPU/request", baseline + " CPU/request", "ratio"),
+                lines);
     }
 
     private void print(Side side, String text) {
@@ -88,16 +102,17 @@ public final class Scoreboard {
     }
 
     private static List<String> cells(List<Figure> figures, ToDoubleFunction<Figure> field, Unit unit) {
-        double stele = median(figures, ClusterAdmin.STELE, field);
-        double etcd = median(figures, ClusterAdmin.ETCD, field);
+        double stele = median(figures, false, field);
+        double etcd = median(figures, true, field);
         return List.of(
                 Double.isNaN(stele) ? NONE : unit.format.apply(stele),
                 Double.isNaN(etcd) ? NONE : unit.format.apply(etcd),
                 Double.isNaN(stele + etcd) ? NONE : Figures.ratio(stele, etcd));
     }
 
-    private static double median(List<Figure> figures, ClusterAdmin server, ToDoubleFunction<Figure> field) {
-        return Figures.median(
-                figures.stream().filter(figure -> figure.server == server).mapToDouble(field));
+    private static double median(List<Figure> figures, boolean isBaseline, ToDoubleFunction<Figure> field) {
+        return Figures.median(figures.stream()
+                .filter(figure -> figure.isBaseline == isBaseline)
+                .mapToDouble(field));
     }
 }

@@ -39,6 +39,12 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
     @Option(names = "--stele", paramLabel = "PROGRAM", description = "The Stele executable. Default: this build's")
     private String stele = Side.thisBuild();
 
+    @Option(
+            names = "--release",
+            paramLabel = "PROGRAM",
+            description = "The stele executable of an earlier release, to measure in etcd's place.")
+    private String release;
+
     @Option(names = "--flag", description = "An extra flag for Stele, as --flag=--name=value; repeatable.")
     private List<String> flags = List.of();
 
@@ -57,7 +63,6 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
         require(
                 spec.parent().commandLine().getParseResult().matchedArgs().isEmpty(),
                 "options belong after the workload's name");
-        check();
         List<String> names = allRows.stream()
                 .map(row -> row.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .toList();
@@ -65,11 +70,12 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
             require(names.contains(name), "--only accepts " + String.join(", ", names) + ", not '" + name + "'");
             rows.add(allRows.get(names.indexOf(name)));
         }
+        check();
         for (String server : servers) {
             require(List.of("stele", "etcd").contains(server), "--servers accepts stele, etcd, not '" + server + "'");
         }
-        Stream.of(Side.stele(stele, flags), Side.etcd(etcd))
-                .filter(side -> servers.contains(side.name()))
+        Stream.of(Side.stele(stele, flags), release == null ? Side.etcd(etcd) : Side.release(release))
+                .filter(side -> servers.contains(side.isBaseline() ? "etcd" : "stele"))
                 .forEach(sides::add);
         require(!sides.isEmpty(), "--servers needs stele, etcd or both");
         return ComparisonRunner.run(spec.name(), out(), started -> {
