@@ -40,7 +40,7 @@ public final class ServerProcess implements AutoCloseable {
     private volatile String endpoint;
 
     /** Starts the server and does not wait for it. */
-    ServerProcess(Program program, List<String> arguments, Path log) throws IOException {
+    public ServerProcess(Program program, List<String> arguments, Path log) throws IOException {
         this.log = log;
         process = program.builder(arguments).redirectErrorStream(true).start();
         copier.setDaemon(true);

@@ -1,0 +1,2 @@
+/** Runs {@code stele} and {@code stelectl} as an operator does, with mistakes, and checks the results. */
+package io.stele.systemtests.commands;
