@@ -176,8 +176,9 @@ class ArchitectureTest {
     void shouldChangeEachPartOfTheSuperblockFromOneClassAfterStartUp() {
         onlyCalledBy("(save|request|publish)HardState|abstainThrough|raiseVoteFloor|clearVoteFloor", "ReplicatedLog");
         onlyCalledBy("fence|unfence", "StateIntegrity");
-        onlyCalledBy("raiseFeatureLevel", "MemberLevel");
-        onlyCalledBy("begin.*|stage.*|recordPeer|publishStaged", "IncarnationHandshake");
+        onlyCalledBy("(raise|stage)FeatureLevel", "MemberLevel");
+        onlyCalledBy("(save|stage)Origin", "OriginCheck");
+        onlyCalledBy("begin.*|stage.*Incarnation|recordPeer|publishStaged", "IncarnationHandshake");
         onlyCalledBy("saveStaged", "(Space|Sync)Agent");
     }
 
