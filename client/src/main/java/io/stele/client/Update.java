@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.ConflictBackoff;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
@@ -19,8 +20,7 @@ import java.util.function.Function;
  * outcome stays unknown: no read can tell the first copy's write from another client's write of the same value.
  */
 final class Update<R> {
-    private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int BACKOFF_DOUBLINGS_MAX = 5;
+    private static final long SHORT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(32);
 
     /** The new value, or null to delete the key, and what the call returns once that is stored. */
     record Change<R>(Bytes value, R result) {}
@@ -33,12 +33,14 @@ final class Update<R> {
     private final Function<KeyValue, Change<R>> function;
     private final CompletableFuture<R> result;
     private final long deadlineNs;
+    private final ConflictBackoff backoff;
 
     /** Whether the update has left its queue, to run or because it has timed out there. */
     private final AtomicBoolean hasStarted = new AtomicBoolean();
 
     private volatile CompletableFuture<?> request;
     private int conflictCount;
+    private long attemptStartNs;
 
     /** The failure of a transaction that may have been applied, or null. */
     private volatile UnknownOutcomeException lost;
@@ -53,6 +55,7 @@ final class Update<R> {
         storedKey = kv.storedKey(key);
         result = client.newCompoundFuture();
         deadlineNs = client.scheduler().nanoTime() + options.timeoutNs();
+        backoff = new ConflictBackoff(options.timeoutNs() / 2, SHORT_PAUSE_NS, client.scheduler()::random);
     }
 
     Function<KeyValue, ?> function() {
@@ -83,6 +86,7 @@ final class Update<R> {
     }
 
     private void read() {
+        attemptStartNs = client.scheduler().nanoTime();
         send(timed -> timed.get(key), read -> write(read.first()), this::fail);
     }
 
@@ -133,7 +137,9 @@ final class Update<R> {
     }
 
     private void backOff(Runnable next) {
-        long delayNs = client.scheduler().random(0, BACKOFF_MIN_NS << Math.min(conflictCount++, BACKOFF_DOUBLINGS_MAX));
+        long nowNs = client.scheduler().nanoTime();
+        conflictCount++;
+        long delayNs = Math.min(backoff.nextPauseNs(nowNs - attemptStartNs), Math.max(0, deadlineNs - nowNs) / 2);
         client.scheduler().after(delayNs, () -> client.callbacks().execute(next));
     }
 

@@ -8,8 +8,12 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -17,6 +21,9 @@ import java.util.function.Predicate;
  * Completing or cancelling it closes the watch.
  */
 final class KeyEvents {
+    /** With more standing events than this, {@link #lasting} does not wait out its time. */
+    private static final int STANDING_MAX = 64;
+
     private KeyEvents() {}
 
     /** The key's first deletion from this revision on. */
@@ -33,11 +40,47 @@ final class KeyEvents {
     static CompletableFuture<Boolean> first(
             ClientView client, Bytes key, WatchOptions options, Predicate<WatchEvent> isAwaited) {
         CompletableFuture<Boolean> happened = new CompletableFuture<>();
+        return watchUntil(happened, client, key, options, events -> {
+            if (events.stream().anyMatch(isAwaited)) {
+                client.scheduler().complete(happened, true); // stages may block, and this is the watch thread
+            }
+        });
+    }
+
+    /** Like {@link #first}, but awaited events must stand for a time. Any other event on the same key undoes one. */
+    static CompletableFuture<Boolean> lasting(
+            ClientView client, Bytes key, WatchOptions options, Predicate<WatchEvent> isAwaited, long durationNs) {
+        CompletableFuture<Boolean> happened = new CompletableFuture<>();
+        Set<Bytes> standing = new HashSet<>();
+        AtomicReference<Runnable> cancelTimer = new AtomicReference<>(() -> {});
+        var unused = happened.whenComplete((done, failure) -> cancelTimer.get().run());
+        return watchUntil(happened, client, key, options, events -> {
+            for (WatchEvent event : events) {
+                if (!isAwaited.test(event)) {
+                    if (standing.remove(event.pair().key()) && standing.isEmpty()) {
+                        cancelTimer.get().run();
+                    }
+                } else if (standing.add(event.pair().key()) && standing.size() == 1) {
+                    cancelTimer.set(client.scheduler().schedule(() -> happened.complete(true), durationNs));
+                }
+            }
+            if (standing.size() > STANDING_MAX) {
+                client.scheduler().complete(happened, true);
+            }
+        });
+    }
+
+    private static CompletableFuture<Boolean> watchUntil(
+            CompletableFuture<Boolean> happened,
+            ClientView client,
+            Bytes key,
+            WatchOptions options,
+            Consumer<List<WatchEvent>> onEvents) {
         WatchListener listener = new WatchListener() {
             @Override
             public void onEvents(WatchEvents events) {
-                if (!happened.isDone() && events.events().stream().anyMatch(isAwaited)) {
-                    client.scheduler().complete(happened, true); // stages may block, and this is the watch thread
+                if (!happened.isDone()) {
+                    onEvents.accept(events.events());
                 }
             }
 

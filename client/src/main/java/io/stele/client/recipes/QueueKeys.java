@@ -7,6 +7,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
+import io.stele.client.WatchEvent;
 import io.stele.client.WatchOptions;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.SortOrder;
@@ -139,16 +140,18 @@ final class QueueKeys {
         return client.kv().get(priority, first.withRange(end).withSort(SortTarget.CREATE, SortOrder.ASCEND));
     }
 
-    /** Completes when an item may have become free since the read. */
-    CompletableFuture<Boolean> arrival(Head since) {
+    /** Completes when an item may have become free since the read, and has stayed so for a time. */
+    CompletableFuture<Boolean> arrival(Head since, long stayNs) {
         WatchOptions options =
                 WatchOptions.DEFAULT.withRange(reservations.prefixEnd()).withStartRevision(since.revision + 1);
-        return KeyEvents.first(
-                client,
-                prefix,
-                options,
-                event -> event.pair().key().startsWith(reservations)
-                        ? event.isDelete()
-                        : event.pair().version() == 1);
+        return stayNs == 0
+                ? KeyEvents.first(client, prefix, options, this::freesItem)
+                : KeyEvents.lasting(client, prefix, options, this::freesItem, stayNs);
+    }
+
+    private boolean freesItem(WatchEvent event) {
+        return event.pair().key().startsWith(reservations)
+                ? event.isDelete()
+                : event.pair().version() == 1;
     }
 }

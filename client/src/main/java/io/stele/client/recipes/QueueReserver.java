@@ -82,7 +82,7 @@ final class QueueReserver {
             }
             return !head.free().isEmpty() || (wasWoken && !head.tickets().isEmpty())
                     ? CompletableFuture.completedFuture(head)
-                    : attempt.await(() -> keys.arrival(head)).thenCompose(woken -> awaitWork(attempt, turn, true));
+                    : attempt.await(() -> keys.arrival(head, 0)).thenCompose(woken -> awaitWork(attempt, turn, true));
         });
     }
 
@@ -172,7 +172,7 @@ final class QueueReserver {
 
         private CompletableFuture<?> change(Head head, int rank) {
             return rank == 0
-                    ? keys.arrival(head)
+                    ? keys.arrival(head, 0)
                     : KeyEvents.any(List.of(
                             KeyEvents.deletion(client, head.tickets().get(rank - 1), head.revision() + 1),
                             client.scheduler().delay(STALL_NS + rank * CHECK_STEP_NS)));

@@ -8,6 +8,7 @@ import io.stele.client.DeleteResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.TxnResult;
+import io.stele.client.internal.ConflictBackoff;
 import io.stele.client.recipes.QueueKeys.Head;
 import io.stele.transport.ApiError;
 import java.util.ArrayList;
@@ -15,12 +16,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
  * Removes the items of a {@link WorkQueue}. After a collision, a transaction names several items and deletes the first
  * that is left. It writes no ticket, because a consumer of release 0.4.0 would take that for an item.
+ *
+ * <p>Idle consumers would all race for each new item. So one that has lost a race leaves new items to the others for a
+ * random time. Its limit grows with each loss and shrinks with each win, which holds the losses per win constant.
  */
 final class QueueTaker {
     /** Half of the operations that a server allows in a transaction by default. */
@@ -38,6 +43,7 @@ final class QueueTaker {
     private final Turns removals;
 
     private final AtomicInteger candidateCount = new AtomicInteger(1);
+    private final AtomicLong backoffNs = new AtomicLong();
     private volatile int candidateLimit = CANDIDATES_MAX;
 
     /** The item is null if none was removed. */
@@ -69,14 +75,32 @@ final class QueueTaker {
                         return take(attempt, turn);
                     }
                     CompletableFuture<?> wait = turn.take().isDone()
-                            ? attempt.await(() -> keys.arrival(round.head))
+                            ? awaitArrival(attempt, round.head)
                             : attempt.await(turn::take)
                                     .exceptionally(stopped -> null); // a last look, since it has not watched
                     return wait.thenCompose(woken -> take(attempt, turn));
                 });
     }
 
+    /** A call that has backed off takes a last look at its timeout, because it may have left an item. */
+    private CompletableFuture<Boolean> awaitArrival(Attempt attempt, Head head) {
+        long stayNs = client.scheduler().random(0, backoffNs.get() + 1);
+        return attempt.await(() -> keys.arrival(head, stayNs))
+                .exceptionallyCompose(failure -> stayNs > 0 && attempt.isStopped()
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private void adaptBackoff(boolean hasWon, long roundNs) {
+        if (hasWon) {
+            backoffNs.updateAndGet(last -> last < roundNs ? 0 : last / 2);
+        } else {
+            backoffNs.updateAndGet(last -> ConflictBackoff.grown(last, roundNs));
+        }
+    }
+
     private CompletableFuture<Round> round(Attempt attempt) {
+        long startNs = client.scheduler().nanoTime();
         attempt.requireActive();
         int count = Math.min(candidateCount.get(), candidateLimit);
         return keys.read(count).thenCompose(head -> {
@@ -98,6 +122,7 @@ final class QueueTaker {
                     .thenApply(item -> {
                         boolean wasAlone = item != null && item.key().equals(first.key());
                         candidateCount.updateAndGet(last -> wasAlone ? Math.max(1, last / 2) : CANDIDATES_MAX);
+                        adaptBackoff(item != null, client.scheduler().nanoTime() - startNs);
                         return new Round(head, item);
                     });
         });

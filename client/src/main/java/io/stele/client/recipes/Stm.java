@@ -9,6 +9,7 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.Scheduler;
 import io.stele.client.SteleException;
+import io.stele.client.internal.ConflictBackoff;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
@@ -41,8 +42,8 @@ public final class Stm {
     /** How often a function runs before {@link #run} gives up, unless the caller sets another limit. */
     public static final int ATTEMPTS_DEFAULT = 1000;
 
-    private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long PAUSE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PAUSE_BUDGET_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SHORT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ClientView client;
     private final Isolation isolation;
@@ -64,7 +65,7 @@ public final class Stm {
 
     /**
      * Runs the function on the calling thread until it commits, and returns its last result. The pause after a conflict
-     * is random, and its limit doubles from 1 to 100 ms.
+     * is random, and its limit grows up to a second. After five seconds of pauses it is 100 ms.
      *
      * @throws RecipeException with {@link RecipeException.Reason#CONFLICT} if no attempt committed
      */
@@ -72,12 +73,14 @@ public final class Stm {
         if (attemptsMax < 1) {
             throw new IllegalArgumentException("attemptsMax must be at least 1, not " + attemptsMax);
         }
+        Scheduler scheduler = client.scheduler();
+        ConflictBackoff backoff = new ConflictBackoff(PAUSE_BUDGET_NS, SHORT_PAUSE_NS, scheduler::random);
+        long startNs = 0;
         for (int attempt = 0; attempt < attemptsMax; attempt++) {
             if (attempt > 0) {
-                Scheduler scheduler = client.scheduler();
-                long ceilingNs = Math.min(PAUSE_MAX_NS, PAUSE_MIN_NS << Math.min(attempt - 1, 10));
-                scheduler.awaitUninterruptibly(scheduler.delay(scheduler.random(0, ceilingNs)));
+                scheduler.awaitUninterruptibly(scheduler.delay(backoff.nextPauseNs(scheduler.nanoTime() - startNs)));
             }
+            startNs = scheduler.nanoTime();
             Stm stm = new Stm(client, isolation);
             try {
                 T result = function.apply(stm);

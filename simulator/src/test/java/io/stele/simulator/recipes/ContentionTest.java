@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
+import io.stele.client.Codec;
 import io.stele.client.Counter;
 import io.stele.client.recipes.DistributedSemaphore;
 import io.stele.client.recipes.DoubleBarrier;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -57,12 +59,9 @@ final class ContentionTest {
         compare(recipe, 1);
     }
 
-    /** The others are optimistic: each process that loses a race has spent a write. */
     @Tag("slow")
     @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"TAKE_WHEN_IDLE", "COUNTER"})
+    @EnumSource
     void shouldCostAboutTheSameWithManyProcesses(Recipe recipe) {
         compare(recipe, CONTENDERS);
     }
@@ -81,7 +80,9 @@ final class ContentionTest {
                 CONTENDERS,
                 processCount);
         System.err.append(text);
-        assertTrue(many.entries <= 2 * one.entries && many.requests <= 3 * one.requests, text);
+        // Each process finds out by its own conflicts how far to back off from a counter.
+        double growth = recipe == Recipe.COUNTER ? Math.max(2, 1 + Math.log(processCount) / Math.log(4)) : 2;
+        assertTrue(many.entries <= growth * one.entries && many.requests <= (growth + 1) * one.requests, text);
     }
 
     @Test
@@ -97,6 +98,38 @@ final class ContentionTest {
             assertEquals(i + 1, run.process.join(sums.get(i)));
         }
         assertInstanceOf(ArithmeticException.class, run.process.join(overflow.handle((sum, failure) -> failure)));
+    }
+
+    @Test
+    void shouldPollAnItemThatArrivesDuringTheBackoff() {
+        Run run = new Run();
+        List<WorkQueue> queues = Stream.generate(
+                        () -> new WorkQueue(new SimProcess(run.events, run.store, "p").client, "q"))
+                .limit(16)
+                .toList();
+        List<CompletableFuture<Bytes>> takes =
+                queues.stream().map(WorkQueue::take).toList();
+        run.produce(queues.size(), 60 * MS);
+        takes.forEach(run.process::join);
+        for (WorkQueue queue : queues) {
+            var poll = queue.poll(Duration.ofMillis(100));
+            run.produce(1, 75 * MS);
+            assertTrue(run.process.join(poll).isPresent());
+        }
+    }
+
+    @Test
+    void shouldUpdateBesideAWriterThatNeverBacksOff() {
+        Run run = new Run();
+        SimProcess rival = new SimProcess(run.events, run.store, "rival");
+        AtomicInteger attempts = new AtomicInteger();
+        var update = run.process.client.kv().typed(Codec.LONG).update("n", 0L, n -> {
+            if (attempts.incrementAndGet() < 100) {
+                rival.join(rival.client.kv().put("n", "7"));
+            }
+            return n + 1;
+        });
+        assertEquals(8, run.process.join(update));
     }
 
     @Test
