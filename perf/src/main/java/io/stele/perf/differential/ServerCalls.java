@@ -10,7 +10,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
@@ -28,6 +27,7 @@ import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ final class ServerCalls implements AutoCloseable {
 
     /** Waits until the server responds. */
     ServerCalls(String endpoint) {
-        channel = NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
+        channel = Access.address(endpoint).usePlaintext().build();
         try {
             var unused = KVGrpc.newBlockingStub(channel)
                     .withWaitForReady()

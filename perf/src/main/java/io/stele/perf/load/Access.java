@@ -84,7 +84,11 @@ public record Access(
         }
     }
 
-    private static NettyChannelBuilder address(String endpoint) {
+    /** A channel to {@code host:port}, for any host name that resolves. */
+    public static NettyChannelBuilder address(String endpoint) {
+        if (!endpoint.matches("[^/]+:\\d{1,5}")) { // one of gRPC's own forms, such as dns:///host:port
+            return NettyChannelBuilder.forTarget(endpoint);
+        }
         int colon = endpoint.lastIndexOf(':');
         String host = endpoint.substring(0, colon);
         int port = Integer.parseInt(endpoint.substring(colon + 1));
