@@ -1,5 +1,6 @@
 package io.stele.testkit;
 
+import io.stele.client.ClientContext;
 import io.stele.client.StatusResult;
 import io.stele.client.SteleClient;
 import io.stele.transport.ClusterLayout;
@@ -7,6 +8,7 @@ import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -117,6 +119,12 @@ public final class EmbeddedStele implements AutoCloseable {
             }
         }
         leader();
+        for (int member = 0; member < fronts.size(); member++) { // a proxy pauses between its attempts to reconnect
+            try (SteleClient client = SteleClient.connect(
+                    new ClientContext().endpoints(endpoint(member)).connectLazily(true))) {
+                client.maintenance().withTimeout(Duration.ofMinutes(1)).status().join();
+            }
+        }
     }
 
     private Process launch(int member) throws IOException {

@@ -148,6 +148,7 @@ final class RecipesOnClusterTest {
                             .toList());
 
             int stopped = stele.stopLeader();
+            kv.get("c/kept"); // fails over; on etcd, a write that meets the stopped member has an unknown outcome
             cache.awaitRevision(kv.put("c/kept", "2").header().revision()).join();
             assertNotEquals(stopped, stele.leader());
             PrefixCache.Snapshot snapshot = cache.snapshot();
