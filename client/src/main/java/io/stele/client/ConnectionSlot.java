@@ -87,6 +87,10 @@ final class ConnectionSlot {
         return client.authenticator();
     }
 
+    History history() {
+        return client.history();
+    }
+
     Endpoints endpoints() {
         return endpoints;
     }

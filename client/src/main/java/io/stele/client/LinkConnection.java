@@ -40,6 +40,11 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
         link.cancel(correlationId);
     }
 
+    /** Call on the connection's thread. */
+    boolean isHeld(long correlationId) {
+        return link.isHeld(correlationId);
+    }
+
     @Override
     public void onOpen(Network.Link opened, Network.Server server) {
         link = opened;
@@ -72,6 +77,15 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
             session.onReceiving(correlationId);
         } else if (handler instanceof WatchConnection watches) {
             watches.heard();
+        }
+    }
+
+    @Override
+    public void onLowerRevision() {
+        if (handler instanceof Session session) {
+            session.verifyHistory();
+        } else if (handler instanceof WatchConnection watches) {
+            watches.verifyHistory();
         }
     }
 

@@ -218,6 +218,13 @@ final class ServerDetection implements ServerHandler {
         }
 
         @Override
+        public void onLowerRevision() {
+            if (accepted != null) {
+                accepted.onLowerRevision();
+            }
+        }
+
+        @Override
         public boolean onGoodbye(String text) {
             return accepted != null && accepted.onGoodbye(text);
         }

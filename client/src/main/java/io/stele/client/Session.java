@@ -111,6 +111,9 @@ final class Session implements ServerHandler {
     /** Silence is counted only from this time, because no reply could be read while this process was paused. */
     private long awakeNs;
 
+    /** Whether a write has succeeded since the last sweep. */
+    private boolean hasWritten;
+
     private boolean hasHeard;
     private boolean hasWaited;
     private long silenceLimitNs;
@@ -382,6 +385,7 @@ final class Session implements ServerHandler {
             return;
         }
         highestRevision = Math.max(highestRevision, buffer.getLong(offset + REVISION_OFFSET, LITTLE_ENDIAN));
+        hasWritten |= pending.isWrite;
         boolean isPartial = ReplySplitter.isPartial(buffer, offset);
         if (!isPartial) {
             done(pending);
@@ -399,6 +403,10 @@ final class Session implements ServerHandler {
         if (pending.correlationId == correlationId && pending.isSent) {
             restartTimeout(pending);
         }
+    }
+
+    void verifyHistory() {
+        connectionSlot.history().verify();
     }
 
     private void restartTimeout(Pending pending) {
@@ -510,11 +518,15 @@ final class Session implements ServerHandler {
             return;
         }
         hasWaited = false;
+        if (hasWritten && isEtcd()) {
+            hasWritten = false;
+            restartHeldTimeouts(nowNs);
+        }
         boolean isDead = false;
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
             if (pending.isSent && pending.deadlineNs - nowNs < 0 && !detachCall(pending)) {
-                isDead |= heardNs - pending.sentNs <= 0;
+                isDead |= !isHeld(pending) && heardNs - pending.sentNs <= 0;
                 fail(pending, ErrorCode.DEADLINE_EXCEEDED, Call.TIMED_OUT);
             }
         }
@@ -531,12 +543,26 @@ final class Session implements ServerHandler {
         }
     }
 
+    /** As in the {@link Backlog}, the client's timeout does not run while a request waits and others succeed. */
+    private void restartHeldTimeouts(long nowNs) {
+        for (Pending pending : usedSlots) {
+            if (pending.isSent && pending.handler instanceof Call<?> call && !call.hasOwnTimeout() && isHeld(pending)) {
+                call.deadlineNs = nowNs + timeoutNs;
+                pending.deadlineNs = call.deadlineNs;
+            }
+        }
+    }
+
+    private boolean isHeld(Pending pending) {
+        return connection instanceof LinkConnection linked && linked.isHeld(pending.correlationId);
+    }
+
     /**
      * Fails an overdue call that has a timeout of its own. That timeout says nothing about the server's health, so the
-     * request stays pending until the client's timeout.
+     * request stays pending until the client's timeout. One that is held must not be sent any more.
      */
     private boolean detachCall(Pending pending) {
-        if (!(pending.handler instanceof Call<?> call) || !call.hasOwnTimeout()) {
+        if (!(pending.handler instanceof Call<?> call) || !call.hasOwnTimeout() || isHeld(pending)) {
             return false;
         }
         pending.handler = SteleClient.IGNORE_REPLY;
@@ -563,7 +589,7 @@ final class Session implements ServerHandler {
     private void fail(Pending pending, ErrorCode code, String text) {
         ReplyHandler handler = pending.handler;
         long token = pending.token;
-        Outcome outcome = pending.isWrite ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+        Outcome outcome = pending.isWrite && !isHeld(pending) ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
         if (handler instanceof Call<?> call) {
             call.isLost = code == ErrorCode.UNAVAILABLE;
         }

@@ -237,6 +237,10 @@ final class WatchConnection implements ServerHandler {
         client.closed(this, text);
     }
 
+    void verifyHistory() {
+        client.history().verify();
+    }
+
     void heard() {
         heardNs = System.nanoTime();
     }

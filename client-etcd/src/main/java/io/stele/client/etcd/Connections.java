@@ -9,16 +9,19 @@ import java.util.function.Supplier;
 
 /**
  * The successive connections of a link. A proxy ends a healthy connection with GOAWAY: nginx does after 1,000 requests.
- * The link then continues on a new one to the same cluster, so its requests keep their order and their token. If there
- * is none, the server is stopping, and the client chooses another endpoint.
+ * The link then continues on a new one to the same cluster, so its requests keep their order and their token. It does
+ * the same if a connection breaks under pending requests. If there is no new one, the client chooses another endpoint.
  */
 final class Connections {
-    private static final long REPLACEMENT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A replacement gets this part of the connect timeout, because requests wait for it. */
+    private static final int TIMEOUT_DIVISOR = 5;
+
+    private static final long TIMEOUT_NS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     private enum State {
         /** Calls go to the current connection. */
         OPEN,
-        /** The current connection drains, and calls wait for the handshake of the next. */
+        /** The current connection drains or has closed, and calls wait for the handshake of the next. */
         REPLACING,
         /** No further call is sent. */
         ENDED
@@ -62,11 +65,14 @@ final class Connections {
         current = connection;
         clusterId = itsClusterId;
         connection.observe(
-                () -> link.guarded(() -> onDraining(connection)), () -> link.guarded(() -> onClosed(connection)));
+                () -> link.guarded(() -> replace(connection)), () -> link.guarded(() -> onClosed(connection)));
         enter(State.OPEN);
     }
 
-    private void onDraining(Connection old) {
+    private void replace(Connection old) {
+        if (state != State.OPEN || !old.equals(current)) {
+            return;
+        }
         if (link.hasWatches()) { // their streams never end, and the client resumes them in order
             giveUp();
             return;
@@ -80,11 +86,11 @@ final class Connections {
                 giveUp();
             }
         };
-        link.schedule(onFailure, REPLACEMENT_TIMEOUT_NS);
+        link.schedule(onFailure, Math.max(TIMEOUT_NS_MIN, link.target.timeoutNs() / TIMEOUT_DIVISOR));
         MemberCalls.identify(
                 handshake,
                 (header, version) -> {
-                    if (header.getClusterId() == clusterId && next.isReady()) {
+                    if (state == State.REPLACING && header.getClusterId() == clusterId && next.isReady()) {
                         handshake.end();
                         use(next, clusterId);
                     } else {
@@ -94,7 +100,11 @@ final class Connections {
                 failure -> onFailure.run());
     }
 
-    private void giveUp() {
+    /** Lets the calls in progress finish, and has the client connect anew. */
+    void giveUp() {
+        if (state == State.ENDED) {
+            return;
+        }
         link.onServerStopping();
         enter(State.ENDED);
         if (!open.contains(current)) {
@@ -103,6 +113,9 @@ final class Connections {
     }
 
     private void onClosed(Connection connection) {
+        if (link.hasOrderToKeep()) {
+            replace(connection);
+        }
         if (connection.equals(current) && state != State.REPLACING) {
             link.close("the server closed the connection");
         } else if (open.remove(connection)) {

@@ -72,6 +72,9 @@ final class EtcdLink implements Network.Link {
     /** Null until the handshake is done. */
     private Watches watches;
 
+    /** The highest revision that the server has reported since it last reported too low a one. */
+    private long revision;
+
     private boolean isClosed;
 
     EtcdLink(
@@ -135,6 +138,29 @@ final class EtcdLink implements Network.Link {
 
     boolean hasWatches() {
         return !watches.isEmpty();
+    }
+
+    /** Whether closing would hand requests back to the client, which retries them in any order. */
+    boolean hasOrderToKeep() {
+        return exchanges.values().stream().anyMatch(exchange -> exchange.isHeld() || exchange.isOrderedRead());
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    /**
+     * A proxy keeps the connection while its cluster is restored, so only the revisions show that.
+     *
+     * @param expected the {@link #revision} before the request, or 0 if the response may be old
+     */
+    void onRevision(long reported, long expected) {
+        if (reported > 0 && reported < expected) {
+            revision = reported;
+            receiver.onLowerRevision();
+        } else {
+            revision = Math.max(revision, reported);
+        }
     }
 
     void onReceiving(long correlationId) {
@@ -214,6 +240,12 @@ final class EtcdLink implements Network.Link {
     public void credentials(String token) {
         caller = new Caller(token, false, null);
         isTokenUsable = caller.hasPrintableToken();
+    }
+
+    @Override
+    public boolean isHeld(long correlationId) {
+        Exchange exchange = exchanges.get(correlationId);
+        return exchange != null && exchange.isHeld();
     }
 
     @Override

@@ -19,6 +19,7 @@ final class Exchange {
     final EtcdLink link;
     final Caller caller;
     private final long correlationId;
+    private final long revisionBefore;
     private RequestOrder.Ticket ticket;
 
     /** The call in progress, or null. */
@@ -27,6 +28,9 @@ final class Exchange {
     /** The connection that a handshake opens; null for a request. */
     private Connection opening;
 
+    /** Whether the response needed a leader, so that it cannot be from a proxy's cache. */
+    private boolean isCurrent;
+
     private boolean hasCalled;
     private boolean isOver;
 
@@ -34,6 +38,7 @@ final class Exchange {
         this.link = link;
         this.correlationId = correlationId;
         this.caller = caller;
+        revisionBefore = link.revision();
     }
 
     static Exchange handshake(EtcdLink link, Connection connection) {
@@ -51,6 +56,10 @@ final class Exchange {
     /** Whether it still waits for its turn, so that the server has seen nothing of it. */
     boolean isHeld() {
         return ticket != null && !hasCalled;
+    }
+
+    boolean isOrderedRead() {
+        return ticket != null && ticket.isRead();
     }
 
     /** A call that needs a leader, and whose failure is the request's. */
@@ -111,6 +120,7 @@ final class Exchange {
         boolean isUnary = method.getType().clientSendsOneMessage();
         call = started;
         hasCalled = true;
+        isCurrent = as.needsLeader();
         ClientCall.Listener<R> listener = new ClientCall.Listener<>() {
             private boolean isHalfClosed = isUnary;
 
@@ -135,9 +145,12 @@ final class Exchange {
                 Failure failure = status.isOk() ? null : Failure.of(status);
                 if (failure == null) {
                     link.guarded(onEnd);
-                } else if (failure.equals(Failure.UNSENT) && opening == null && !connection.isReady()) {
+                } else if (isRepeatable(failure) && opening == null && !connection.isReady()) {
                     link.guarded(again);
                 } else {
+                    if (failure.isBadGateway() && opening == null) {
+                        link.guarded(link.connections::giveUp);
+                    }
                     link.guarded(() -> onFailure.accept(failure));
                 }
             }
@@ -150,8 +163,22 @@ final class Exchange {
         }
     }
 
+    /** A read is repeated here because it keeps its ticket. The client's retry would come after later writes. */
+    private boolean isRepeatable(Failure failure) {
+        return failure.equals(Failure.UNSENT) || (failure.code() == ErrorCode.UNAVAILABLE && isOrderedRead());
+    }
+
+    /** For a header that a member has made for this request. */
+    void onCurrentHeader(ResponseHeader header) {
+        link.onRevision(header.getRevision(), revisionBefore);
+    }
+
     /** Begins a reply frame. */
     <E extends MessageEncoderFlyweight> E reply(E encoder, ResponseHeader header) {
+        if (isCurrent) {
+            isCurrent = false; // a range's chunks have the same header
+            onCurrentHeader(header);
+        }
         return link.replies.begin(encoder, correlationId, header);
     }
 

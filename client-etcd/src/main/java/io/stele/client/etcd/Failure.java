@@ -6,6 +6,7 @@ import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -38,6 +39,11 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
                     + "|Abrupt GOAWAY closed sent stream\\. HTTP/2 error code: NO_ERROR"
                     + "|RST_STREAM closed stream\\. HTTP/2 error code: REFUSED_STREAM");
 
+    /** How gRPC describes a proxy's error page. The proxy may have passed the request on before it lost its server. */
+    private static final Pattern BAD_GATEWAY = Pattern.compile("HTTP status code 50[234]");
+
+    private static final String NO_UPSTREAM = "the proxy got no response from etcd: ";
+
     /** gRPC wanted a second socket for a call, so that call was not sent. */
     static final class NoSocketException extends IllegalStateException {
         private static final long serialVersionUID = 1L;
@@ -61,6 +67,10 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
         if (status.getCause() instanceof NoSocketException
                 || UNPROCESSED.matcher(text).lookingAt()) {
             return UNSENT;
+        }
+        Matcher page = BAD_GATEWAY.matcher(text);
+        if (page.lookingAt()) {
+            return new Failure(ErrorCode.UNAVAILABLE, NO_UPSTREAM + page.group(), false);
         }
         if (status.getCause() != null) { // the status is not from the server
             return new Failure(ErrorCode.UNAVAILABLE, "connection lost: " + text + ": " + status.getCause(), false);
@@ -107,6 +117,10 @@ record Failure(ErrorCode code, String text, boolean isNotApplied) {
 
     boolean is(ApiError error) {
         return text.equals(error.text());
+    }
+
+    boolean isBadGateway() {
+        return text.startsWith(NO_UPSTREAM);
     }
 
     boolean isDenial() {

@@ -42,7 +42,10 @@ final class MemberCalls {
                 Caller.ANONYMOUS,
                 MaintenanceGrpc.getStatusMethod(),
                 StatusRequest.getDefaultInstance(),
-                status -> onKnown.accept(status.getHeader(), new EtcdVersion(status.getVersion())),
+                status -> {
+                    exchange.onCurrentHeader(status.getHeader());
+                    onKnown.accept(status.getHeader(), new EtcdVersion(status.getVersion()));
+                },
                 failure -> {
                     if (!failure.isDenial()) {
                         onFailure.accept(failure);
@@ -88,6 +91,7 @@ final class MemberCalls {
                 MaintenanceGrpc.getStatusMethod(),
                 StatusRequest.getDefaultInstance(),
                 status -> {
+                    exchange.onCurrentHeader(status.getHeader());
                     if (needsLeader && status.getLeader() == 0) {
                         exchange.fail(Failure.of(ApiError.NO_LEADER));
                     } else {

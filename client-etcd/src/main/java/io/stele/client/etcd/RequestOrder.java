@@ -37,6 +37,11 @@ final class RequestOrder {
             this.spans = spans;
             this.start = start;
         }
+
+        /** False without spans, as for the grant of a lease whose ID the server chooses. */
+        boolean isRead() {
+            return !spans.isEmpty() && spans.stream().noneMatch(Footprint.Span::isWrite);
+        }
     }
 
     /** Waiters start on the executor, so that those whose timeouts end together are removed before any is sent. */

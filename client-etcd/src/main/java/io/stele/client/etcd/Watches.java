@@ -135,6 +135,7 @@ final class Watches {
         if (header.getClusterId() == 0) {
             return newest;
         }
+        link.onRevision(header.getRevision(), 0);
         if (header.getRevision() >= newest.getRevision()) {
             newest = header;
         }

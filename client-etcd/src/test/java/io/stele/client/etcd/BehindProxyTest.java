@@ -9,6 +9,7 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Counter;
 import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.KvClient;
 import io.stele.client.PutOptions;
@@ -61,6 +62,25 @@ final class BehindProxyTest {
             for (int i = 0; i < puts.size(); i++) {
                 KeyValue previous = puts.get(i).join().previous();
                 assertEquals(i / 8, previous == null ? 0 : previous.version());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOSE_REQUEST", "LOSE_RESPONSE", "LOSE_LAST_RESPONSE"})
+    void shouldRepeatAReadBeforeTheWritesThatFollowIt(Fault fault, EmbeddedStele server) throws Exception {
+        try (Http2Relay relay = new Http2Relay(0, server.endpoints());
+                SteleClient client = SteleClient.connect(relay.context())) {
+            AtomicInteger calls = new AtomicInteger();
+            relay.faults =
+                    (method, open) -> method.equals("Range") && calls.incrementAndGet() % 3 == 0 ? fault : Fault.NONE;
+            List<CompletableFuture<GetResult>> reads = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                var unused = client.kv().put("read/" + fault, "v" + i);
+                reads.add(client.kv().get("read/" + fault));
+            }
+            for (int i = 0; i < reads.size(); i++) {
+                assertEquals("v" + i, reads.get(i).join().first().value().utf8());
             }
         }
     }

@@ -27,6 +27,7 @@ import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchResponse;
@@ -97,6 +98,50 @@ final class EtcdBehaviourTest {
             assertThrows(UnknownOutcomeException.class, () -> BlockingClient.await(put));
             assertNull(puts.poll(), open.toString());
         }
+    }
+
+    @Test
+    void shouldNoticeARollbackWhileAProxyKeepsTheConnection() throws Exception {
+        AtomicInteger revision = new AtomicInteger(9);
+        etcd.on(
+                KVGrpc.getRangeMethod(),
+                call -> call.answer(RangeResponse.newBuilder()
+                        .setHeader(ScriptedEtcd.header(revision.get()))
+                        .build()));
+        etcd.on(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                call -> call.answer(LeaseTimeToLiveResponse.getDefaultInstance()));
+        SteleClient client = etcd.start("3.7.1", context -> context);
+        client.blocking().get("k");
+        revision.set(3);
+        client.blocking().get("k");
+        while (client.restoreCount() == 0) {
+            Thread.sleep(1);
+        }
+        assertEquals(1, client.restoreCount());
+    }
+
+    @Test
+    void shouldSendNoFurtherWriteToAProxyThatHasLostItsServer() throws Exception {
+        Status badGateway = Status.UNAVAILABLE.withDescription("HTTP status code 502\n<html>");
+        var puts = etcd.queue(KVGrpc.getPutMethod());
+        AtomicInteger handshakes = new AtomicInteger();
+        etcd.on(MaintenanceGrpc.getStatusMethod(), call -> {
+            handshakes.incrementAndGet();
+            call.answer(StatusResponse.newBuilder()
+                    .setHeader(ScriptedEtcd.header(1))
+                    .build());
+        });
+        SteleClient client = etcd.start(context -> context);
+        CompletableFuture<PutResult> lost = client.kv().put("k", "1");
+        var unused = client.kv().put("k", "2");
+        puts.take().fail(badGateway);
+        assertEquals(
+                "the proxy got no response from etcd: HTTP status code 502",
+                assertThrows(UnknownOutcomeException.class, () -> BlockingClient.await(lost))
+                        .getMessage());
+        assertEquals("2", puts.take().request().getValue().toStringUtf8());
+        assertEquals(2, handshakes.get());
     }
 
     @ParameterizedTest

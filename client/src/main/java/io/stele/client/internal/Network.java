@@ -25,6 +25,11 @@ public interface Network extends EventLoop {
         /** Sets the token of the requests that are sent after this call. */
         void credentials(String token);
 
+        /** Whether the request still waits in the link for earlier ones, so that the server has seen nothing of it. */
+        default boolean isHeld(long correlationId) {
+            return false;
+        }
+
         /** The reply to this request is no longer awaited. The request may still take effect. */
         default void cancel(long correlationId) {}
 
@@ -41,6 +46,9 @@ public interface Network extends EventLoop {
 
         /** A further part of a long reply has arrived, but cannot be decoded yet. The ID of a pushed frame is 0. */
         default void onReceiving(long correlationId) {}
+
+        /** A reply has a lower revision than one before its request: a member lags, or the cluster was rolled back. */
+        default void onLowerRevision() {}
 
         /** The server takes no new requests. Returns whether the receiver closes the link after its last reply. */
         boolean onGoodbye(String text);

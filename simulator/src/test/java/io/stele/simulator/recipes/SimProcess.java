@@ -54,27 +54,35 @@ final class SimProcess implements Scheduler {
     private boolean isEnteringClose;
 
     SimProcess(Events events, Store store, String name, int faultPeriod, Contract contract) {
-        this(events, store, name, faultPeriod, contract, true);
+        this(events, store, name, faultPeriod, contract, null);
     }
 
     /** A process with the client's default settings, on a fast network without faults. */
     SimProcess(Events events, Store store, String name) {
-        this(events, store, name, 0, Contract.STELE, false);
+        this(events, store, name, Contract.STELE, Duration.ofSeconds(10));
     }
 
-    private SimProcess(Events events, Store store, String name, int faultPeriod, Contract contract, boolean isVaried) {
+    SimProcess(Events events, Store store, String name, Contract contract, Duration requestTimeout) {
+        this(events, store, name, 0, contract, requestTimeout);
+    }
+
+    /** Without a timeout, the seed chooses the settings. */
+    private SimProcess(Events events, Store store, String name, int faultPeriod, Contract contract, Duration timeout) {
+        boolean isVaried = timeout == null;
         this.contract = contract;
         this.events = events;
         this.store = store;
         this.name = name;
         this.faultPeriod = faultPeriod;
         latencyNs = isVaried && events.oneIn(4) ? 15 * MS : MS;
-        isExactlyOnce = !isVaried || (contract == Contract.STELE && events.oneIn(2));
+        isExactlyOnce = contract == Contract.STELE && (!isVaried || events.oneIn(2));
         var context = SimulatedContext.on(this, this::newLoop);
         if (isVaried) {
             context.endpoints(events.oneIn(3) ? "127.0.0.1:2379,127.0.0.2:2379" : "127.0.0.1:2379")
                     .requestTimeout(Duration.ofMillis(events.oneIn(3) ? 2000 : 400))
                     .inFlightMax(events.oneIn(8) ? 4 : 32);
+        } else {
+            context.requestTimeout(timeout);
         }
         client = SteleClient.connect(isExactlyOnce || contract == Contract.ETCD ? context : context.exactlyOnce(false));
     }
