@@ -1,6 +1,7 @@
 package io.stele.testkit;
 
 import io.stele.client.ClientContext;
+import io.stele.client.ConnectionState;
 import io.stele.client.StatusResult;
 import io.stele.client.SteleClient;
 import io.stele.transport.ClusterLayout;
@@ -8,7 +9,6 @@ import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -118,11 +118,21 @@ public final class EmbeddedStele implements AutoCloseable {
                 }
             }
         }
+        if (endpoint(0).startsWith("http:")) {
+            awaitConnection(layout.clientUrls().get(0));
+        }
         leader();
         for (int member = 0; member < fronts.size(); member++) { // a proxy pauses between its attempts to reconnect
-            try (SteleClient client = SteleClient.connect(
-                    new ClientContext().endpoints(endpoint(member)).connectLazily(true))) {
-                client.maintenance().withTimeout(Duration.ofMinutes(1)).status().join();
+            awaitConnection(endpoint(member));
+        }
+    }
+
+    /** The first call also loads gRPC, which on a busy machine takes longer than a test's connect timeout. */
+    private static void awaitConnection(String url) throws InterruptedException {
+        try (SteleClient client =
+                SteleClient.connect(new ClientContext().endpoints(url).connectLazily(true))) {
+            while (client.connectionState() != ConnectionState.CONNECTED) {
+                Thread.sleep(10);
             }
         }
     }

@@ -165,7 +165,7 @@ final class StarterTest {
             context.getBean(MeterBinder.class).bindTo(meters);
             LockRegistry locks = context.getBean(LockRegistry.class);
             Lock nested = locks.obtain("a/b");
-            assertTrue(nested.tryLock());
+            assertTrue(nested.tryLock(1, TimeUnit.MINUTES));
             locks.executeLocked("a", () -> {
                 assertTrue(locks.obtain("a").tryLock());
                 locks.obtain("a").unlock();
@@ -192,6 +192,7 @@ final class StarterTest {
                         "--trusted-ca-file=" + ca.certFile());
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(stele.endpoints())
+                        .connectTimeout(Duration.ofMinutes(1))
                         .tls(ClientTls.DEFAULT
                                 .withTrustedCa(ca.certFile())
                                 .withCertificate(app.certFile(), app.keyFile())))) {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.stele.client.ClientContext;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -40,7 +41,9 @@ public final class Http2Relay implements AutoCloseable {
         LOSE_REQUEST,
         /** The connection is reset in place of the response. */
         LOSE_RESPONSE,
-        /** Like {@link #LOSE_RESPONSE}, after a GOAWAY that keeps later calls from having an unknown outcome. */
+        /**
+         * Like {@link #LOSE_RESPONSE}, but closes after a GOAWAY that keeps later calls from having an unknown outcome.
+         */
         LOSE_LAST_RESPONSE
     }
 
@@ -135,7 +138,7 @@ public final class Http2Relay implements AutoCloseable {
         private final Socket server;
         private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
         private final Map<Integer, String> open = new ConcurrentHashMap<>();
-        private int lastStream = Integer.MAX_VALUE;
+        private volatile int lastStream = Integer.MAX_VALUE;
         private volatile int lostStream = -1;
 
         Relayed(Socket client, Socket server) {
@@ -173,7 +176,6 @@ public final class Http2Relay implements AutoCloseable {
                 case LOSE_RESPONSE -> lostStream = frame.stream();
                 case LOSE_LAST_RESPONSE -> {
                     lostStream = frame.stream();
-                    client.setSoLinger(false, 0); // so that the GOAWAY is delivered
                     goAway(lostStream);
                 }
             }
@@ -192,6 +194,10 @@ public final class Http2Relay implements AutoCloseable {
                 if (frame.isHeaders() && frame.flags().endOfStream()) {
                     open.remove(frame.stream());
                 }
+            }
+            if (lostStream == lastStream) { // closing with unread requests is a reset, which could discard the GOAWAY
+                client.shutdownOutput();
+                server.getInputStream().transferTo(OutputStream.nullOutputStream());
             }
         }
 
