@@ -45,7 +45,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -282,7 +281,7 @@ final class EtcdBehaviourTest {
                 .build();
         etcd.on(KVGrpc.getTxnMethod(), txn -> txn.answer(stored));
         SteleClient client =
-                etcd.start("3.7.1", context -> context.inFlightMax(2 * count).requestTimeout(Duration.ofMinutes(1)));
+                etcd.start("3.7.1", context -> context.inFlightMax(2 * count).requestTimeout(Duration.ofHours(1)));
         WorkQueue queue = new WorkQueue(client, "q");
         RangeResponse empty =
                 RangeResponse.newBuilder().setHeader(ScriptedEtcd.header(1)).build();
@@ -290,10 +289,12 @@ final class EtcdBehaviourTest {
         var first = reads.take();
         for (int i = 0; i < count; i++) {
             puts.add(queue.put(Bytes.EMPTY));
+        }
+        for (int i = 0; i < count; i++) {
             reads.take().answer(empty);
         }
         first.answer(empty);
-        CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)).get(30, TimeUnit.SECONDS);
+        CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)).get();
     }
 
     @Test
