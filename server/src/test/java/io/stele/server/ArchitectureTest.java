@@ -178,7 +178,7 @@ class ArchitectureTest {
         onlyCalledBy("fence|unfence", "StateIntegrity");
         onlyCalledBy("(raise|stage)FeatureLevel", "MemberLevel");
         onlyCalledBy("(save|stage)Origin", "OriginCheck");
-        onlyCalledBy("begin.*|stage.*Incarnation|recordPeer|publishStaged", "IncarnationHandshake");
+        onlyCalledBy("begin.*|reset.*|stage.*Incarnation|recordPeer|publishStaged", "IncarnationHandshake");
         onlyCalledBy("saveStaged", "(Space|Sync)Agent");
     }
 

@@ -78,7 +78,8 @@ final class IdentitySimulation implements SimPeerFaults {
 
     /**
      * A majority of the hosts boots without its disks beside a running member, and then with them again. Nothing was
-     * lost, so the cluster must serve without an operator.
+     * lost, so the cluster must serve without an operator. The mounts then fail again, which uncovers the directories
+     * of the first time, while the other members lack the latest writes.
      */
     static void runUnmounted(long seed) {
         NodeLogs.silence();
@@ -92,10 +93,22 @@ final class IdentitySimulation implements SimPeerFaults {
         meet();
         Collections.rotate(hosts, random.nextInt(hosts.size()));
         List<Host> changed = hosts.subList(0, random.nextInt(hosts.size() / 2 + 1, hosts.size()));
+        Map<Host, SimDisk> beneathMounts = new LinkedHashMap<>();
+        unmountAndMount(changed, beneathMounts);
+
+        hosts.subList(changed.size(), hosts.size()).forEach(this::stop);
+        awaitWrite("a write of the majority alone");
+        events.add("the mounts fail again");
+        unmountAndMount(changed, beneathMounts);
+    }
+
+    private void unmountAndMount(List<Host> changed, Map<Host, SimDisk> beneathMounts) {
         changed.forEach(this::stop);
+        hosts.subList(changed.size(), hosts.size()).forEach(this::start);
+        long lastKeyWithDisks = lastKey;
         for (Host host : changed) {
             originals.put(host, host.disk);
-            host.disk = new SimDisk();
+            host.disk = beneathMounts.computeIfAbsent(host, unused -> new SimDisk());
         }
         for (int restarts = random.nextInt(4); restarts >= 0; restarts--) {
             changed.forEach(this::stop);
@@ -105,12 +118,19 @@ final class IdentitySimulation implements SimPeerFaults {
             }
             meet();
         }
+        if (expected.stream().anyMatch(key -> key > lastKeyWithDisks)) {
+            throw new Violation("durability", "the cluster serves without a majority of its disks: " + events);
+        }
         changed.forEach(this::stop);
         changed.forEach(host -> host.disk = originals.remove(host));
-        long before = lastKey;
         meet();
-        await("a write after the disks' return", () -> expected.stream().anyMatch(key -> key > before));
+        awaitWrite("a write after the disks' return");
         check();
+    }
+
+    private void awaitWrite(String what) {
+        long before = lastKey;
+        await(what, () -> expected.stream().anyMatch(key -> key > before));
     }
 
     @Override

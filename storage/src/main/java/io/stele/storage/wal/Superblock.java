@@ -296,6 +296,13 @@ public final class Superblock implements AutoCloseable {
         save(noted);
     }
 
+    /** Durably returns to the incarnation number of a new directory's first start. */
+    public void resetIncarnation() {
+        SuperblockContent next = noted.next();
+        next.incarnation = 1;
+        save(next);
+    }
+
     /** Saves the vote floor durably; see {@link #voteFloorIndex}. */
     public void saveVoteFloor(long index, long floorTerm) {
         SuperblockContent next = noted.next();

@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
  *   <li>A new directory has small numbers, and its first handshake raises them above all of those. Peers therefore
  *       recognise an emptied directory, however often it was started before they hear from it.
  *   <li>A member whose incarnation, or a later one, is known under another boot ID was rolled back. It gives up voting
- *       in far more terms than can have passed, sets an unbounded vote floor and takes a new incarnation number.
- *   <li>It withholds that number until it learns that a leader was elected without it. Until then it can neither vote
- *       nor acknowledge an entry, so its real disk, if that was only not mounted, may return as if nothing had
- *       happened.
+ *       in far more terms than can have passed, sets an unbounded vote floor and returns to a small number.
+ *   <li>It takes a new incarnation only when it learns that a leader was elected without it. Until then it can neither
+ *       vote nor acknowledge an entry, so its real disk, if that was only not mounted, may return as if nothing had
+ *       happened. The directory beneath the mount keeps its small number, and so never passes for that disk.
  *   <li>A member that peers keep refusing is unreachable or has a duplicate. It logs that and stays out of elections.
  * </ol>
  */
@@ -89,6 +89,9 @@ public final class IncarnationHandshake {
     private boolean isComplete;
     private boolean knowsLaterLeader;
 
+    /** After a rollback, the highest incarnation that a peer remembers. 0 once this member has a later one. */
+    private long lostIncarnation;
+
     public IncarnationHandshake(
             NodeConfig config,
             MemberMetadata metadata,
@@ -130,6 +133,7 @@ public final class IncarnationHandshake {
                 case PRE_VOTE, VOTE -> message.logTerm() > metadata.voteFloorTerm();
                 default -> false;
             };
+            replaceLostIncarnation();
         }
         return isComplete || (!address.isUnlisted() && type != MessageType.VOTE && type != MessageType.PRE_VOTE);
     }
@@ -138,7 +142,15 @@ public final class IncarnationHandshake {
         return !knowsLaterLeader && metadata.hasUnboundedVoteFloor() && knowsOrigins();
     }
 
+    private void replaceLostIncarnation() {
+        if (lostIncarnation != 0 && !withholdsIncarnation()) {
+            metadata.beginIncarnationAfter(lostIncarnation);
+            lostIncarnation = 0;
+        }
+    }
+
     public int doWork(long nowNs) {
+        replaceLostIncarnation();
         if (origins.advance()) {
             nextSendNs = nowNs;
             nextRepeatNs = nowNs;
@@ -211,7 +223,7 @@ public final class IncarnationHandshake {
     }
 
     private void checkComplete(long nowNs) {
-        if (isComplete || !isAcknowledgedByQuorum(raft.membership())) {
+        if (isComplete || lostIncarnation != 0 || !isAcknowledgedByQuorum(raft.membership())) {
             return;
         }
         if (metadata.beginVotingIncarnation()) {
@@ -349,6 +361,10 @@ public final class IncarnationHandshake {
     }
 
     private void checkOwnIncarnation(long memberId, long knownIncarnation, long knownBootId, long term, long nowNs) {
+        if (lostIncarnation != 0 && knownIncarnation <= lostIncarnation) {
+            unacknowledgedSinceNs = NEVER;
+            return;
+        }
         if (knownBootId == config.bootId()) {
             if (knownIncarnation > metadata.incarnation()) {
                 throw new RollbackDetectedException("rollback of the running process detected (a restored VM?): member "
@@ -396,6 +412,10 @@ public final class IncarnationHandshake {
         long term = Math.max(peerTerm, raft.term()) + ABSTENTION_TERMS;
         log.abstainThrough(term);
         origins.onRecognizedBy(memberId);
-        metadata.beginIncarnationAfter(knownIncarnation);
+        lostIncarnation = knownIncarnation;
+        if (withholdsIncarnation()) {
+            metadata.resetIncarnation();
+        }
+        replaceLostIncarnation();
     }
 }

@@ -171,6 +171,12 @@ public final class MemberMetadata implements AutoCloseable {
         superblock.saveIncarnation(usedIncarnation + 1);
     }
 
+    /** After a disk rollback: makes peers recognise this directory as stale at each later start. */
+    public void resetIncarnation() {
+        assert hasUnboundedVoteFloor();
+        superblock.resetIncarnation();
+    }
+
     /** Raises a new directory's incarnation into the range that may vote; false if it is there already. */
     public boolean beginVotingIncarnation() {
         if (incarnation() >= Superblock.FIRST_VOTING_INCARNATION) {
