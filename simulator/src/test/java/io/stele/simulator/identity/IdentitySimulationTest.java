@@ -16,6 +16,9 @@ final class IdentitySimulationTest {
     private static final long FIRST = Long.getLong("stele.sim.seedOffset", 0);
     private static final int WITHOUT_ORIGINS = FeatureLevel.CLUSTER_ORIGIN - 1;
 
+    /** Few seeds show the loss, and any change to the peers' messages makes them other ones. */
+    private static final int SEARCHED_SEEDS_MAX = 200;
+
     @Test
     void shouldNeverEraseTheLastCopyOfAWrite() {
         assertTrue(countSplits(new Releases(FeatureLevel.CURRENT, FeatureLevel.CURRENT)) > 0);
@@ -33,8 +36,10 @@ final class IdentitySimulationTest {
 
     @Test
     void shouldFindTheLossWithoutOrigins() {
+        Releases releases = new Releases(WITHOUT_ORIGINS, WITHOUT_ORIGINS);
+        LongStream seeds = LongStream.range(FIRST, FIRST + SEARCHED_SEEDS_MAX);
         Violation found =
-                assertThrows(Violation.class, () -> countSplits(new Releases(WITHOUT_ORIGINS, WITHOUT_ORIGINS)));
+                assertThrows(Violation.class, () -> seeds.forEach(seed -> IdentitySimulation.run(seed, releases)));
         assertEquals("last copy", found.check(), found.getMessage());
     }
 
