@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Make a snapshot from a state that a member has set aside. The member may be running.")
 final class SnapshotSalvageCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "IN", description = "A file 'set-aside.*' in the data directory.")
+    @Parameters(index = "0", paramLabel = "IN", description = "A set-aside state, such as 'set-aside.diverged'.")
     private Path input;
 
     @Parameters(

@@ -97,7 +97,7 @@ public final class Node implements AutoCloseable {
         MemberLevel level =
                 new MemberLevel(metadata, context.featureLevel, config.server().featureLevelMax());
         level.adopt("the state", state.machine().featureLevel());
-        ReplicatedLog log = new ReplicatedLog(raft, wal, metadata, syncAgent, spaceAgent::wake, level);
+        ReplicatedLog log = new ReplicatedLog(raft, wal, metadata, syncAgent, spaceAgent::wake, level, context.files);
         peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
         BackupContext backupContext = context.backup;
         backupFeed = backupContext == null

@@ -1,5 +1,7 @@
 package io.stele.simulator.identity;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.model.Request;
@@ -11,6 +13,7 @@ import io.stele.server.config.MemberRules;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.log.SetAsideWrites;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.simulator.NodeSettings;
 import io.stele.storage.file.FileStore;
@@ -23,10 +26,12 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -34,6 +39,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Host {
     private static final int HEARTBEAT_MS = 20;
     private static final int ELECTION_MS = 100;
+    private static final Pattern PUT = Pattern.compile("\"put\":\\{\"key\":\"(.*?)\",\"value\":\"dg==\"");
 
     final String name;
     final long memberId;
@@ -130,9 +136,20 @@ final class Host {
         running.checkpointAgent().doWork();
     }
 
-    /** The keys that an operator would get from a disk of this member, by forcing a new cluster on a copy of it. */
+    /**
+     * The keys that an operator would get from a disk of this member, from the writes that it has set aside and by
+     * forcing a new cluster on a copy of it.
+     */
     Set<Long> recoverableKeys(SimDisk source) {
         Set<Long> keys = new HashSet<>();
+        for (String name : source.names()) {
+            if (name.startsWith(SetAsideWrites.PREFIX)) {
+                PUT.matcher(new String(source.durableBytes(name), US_ASCII))
+                        .results()
+                        .map(put -> new String(Base64.getDecoder().decode(put.group(1)), US_ASCII))
+                        .forEach(key -> keys.add(Long.parseLong(key)));
+            }
+        }
         if (!source.names().contains(Superblock.NAME) || isFenced(source)) {
             return keys;
         }

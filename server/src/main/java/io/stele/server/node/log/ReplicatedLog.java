@@ -17,6 +17,7 @@ import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalSalvage;
@@ -48,14 +49,22 @@ public final class ReplicatedLog {
     private final WalLogReader reader;
 
     private final AuthFloor authFloor;
+    private final SetAsideWrites setAside;
     private long logEpoch;
     private long fsyncMark;
+    private long appliedIndex;
     private int reservedBytes;
     private long appendedBytes;
     private long appendedBytesLimit = Long.MAX_VALUE;
 
     public ReplicatedLog(
-            Raft raft, Wal wal, MemberMetadata metadata, SyncAgent sync, Wakeable segmentRecycler, MemberLevel level) {
+            Raft raft,
+            Wal wal,
+            MemberMetadata metadata,
+            SyncAgent sync,
+            Wakeable segmentRecycler,
+            MemberLevel level,
+            FileStore files) {
         this.level = level;
         this.raft = raft;
         this.wal = wal;
@@ -64,6 +73,8 @@ public final class ReplicatedLog {
         this.segmentRecycler = segmentRecycler;
         reader = new WalLogReader(wal);
 
+        setAside = new SetAsideWrites(files, wal);
+        appliedIndex = raft.appliedIndex();
         fsyncMark = sync.durable();
         authFloor = new AuthFloor(wal, raft.appliedIndex());
         if (metadata.hasVoteFloor()) {
@@ -136,6 +147,7 @@ public final class ReplicatedLog {
     }
 
     public void onApplied(long logIndex) {
+        appliedIndex = logIndex;
         raft.onApplied(logIndex);
     }
 
@@ -307,10 +319,12 @@ public final class ReplicatedLog {
             if (ready.snapshotTerm() > metadata.term()) {
                 metadata.saveHardState(ready.term(), ready.vote());
             }
+            setAside.keepFrom(appliedIndex + 1);
             listener.installSnapshot();
             wal.reset(ready.snapshotIndex(), ready.snapshotTerm());
         }
         if (ready.truncateFrom() > 0) {
+            setAside.keepFrom(ready.truncateFrom());
             wal.truncateFrom(ready.truncateFrom());
         }
         if (ready.lostFrom() > 0) {
