@@ -127,11 +127,16 @@ public final class ReplicatedLog {
         // Recovery takes a WAL that is ahead of the superblock's term for damage.
         int offered = message.term() > metadata.term() ? 0 : message.entryCount();
         int taken = 0;
-        while (taken < offered && reserve(message.entries().get(taken).length())) {
+        while (taken < offered && takes(message.entries().get(taken))) {
             taken++;
         }
         message.keepEntries(taken);
         raft.step(message);
+    }
+
+    /** A refused entry has to cross the network again, so a follower refuses only while no segment is ready. */
+    private boolean takes(Entry entry) {
+        return reserve(entry.length()) || !wal.awaitsSegment();
     }
 
     /**
