@@ -356,6 +356,7 @@ public final class ReplicatedLog {
         for (int i = 0; i < entries.count(); i++) {
             Entry entry = entries.get(i);
             assert entry.term() <= metadata.term() : "entry " + entry.logIndex() + " is written before its term";
+            assert entry.type() == Entry.NOOP || !awaitsOrigin() : "a change is written before the cluster's origin";
             wal.append(entry.logIndex(), entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
             appendedBytes += entry.length() + ENTRY_OVERHEAD_BYTES;
         }

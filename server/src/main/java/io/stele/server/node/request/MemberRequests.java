@@ -53,6 +53,7 @@ public final class MemberRequests {
     private final Peers peers;
     private final PendingProposals pending;
     private final Responder responder;
+    private final ReplicatedLog log;
     private final Proposer raft;
     private final Leadership leadership;
     private final AutoPromotion promotion;
@@ -83,6 +84,7 @@ public final class MemberRequests {
         this.peers = peers;
         this.pending = pending;
         this.responder = responder;
+        this.log = log;
         raft = log.proposer();
         leadership = log.leadership();
         promotion = new AutoPromotion(config, raft, state, peers, nowNs);
@@ -137,7 +139,7 @@ public final class MemberRequests {
 
     /** Proposes a change on the leader. False, with no effect, if it has to wait for this or another leader. */
     boolean change(Envelope envelope, long nowNs) {
-        if (!raft.hasCommittedInTerm() || awaitsAuthState()) {
+        if (!raft.hasCommittedInTerm() || log.awaitsOrigin() || awaitsAuthState()) {
             return false;
         }
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
