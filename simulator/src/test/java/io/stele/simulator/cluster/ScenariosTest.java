@@ -59,7 +59,10 @@ class ScenariosTest {
                     long newTerm = awaitLeader(world, term).node().raft().term();
                     client.cut();
                     world.networkFaults.calm();
-                    await(world, "the new term", () -> first.node().raft().term() >= newTerm);
+                    await(
+                            world,
+                            "the saved term",
+                            () -> first.node().superblock().term() >= newTerm);
                     first.diskFaults.arm(seed % 3, DiskFault.CRASH_INSIDE);
                     world.runTo(world.time.nanoTime() + SECOND_NS);
                 }));
