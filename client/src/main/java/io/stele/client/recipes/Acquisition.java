@@ -48,7 +48,7 @@ final class Acquisition<R> {
     /** Completes when the last attempt has sent its last request. */
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
-    private volatile Attempt current = new Attempt();
+    private volatile Attempt current = new Attempt(result);
     private volatile Attempt offered;
     private volatile boolean isExpired;
 
@@ -114,7 +114,7 @@ final class Acquisition<R> {
     }
 
     private Attempt begin() {
-        Attempt attempt = new Attempt();
+        Attempt attempt = new Attempt(result);
         current = attempt;
         if (isExpired || result.isDone()) {
             attempt.stopWaiting();

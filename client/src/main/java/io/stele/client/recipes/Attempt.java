@@ -11,11 +11,30 @@ final class Attempt {
     /** Fails if something that the attempt owns is lost. Never completes normally. */
     final CompletableFuture<Void> broken = new CompletableFuture<>();
 
+    private final CompletableFuture<?> result;
     private final List<Supplier<CompletableFuture<?>>> undos = new ArrayList<>();
     private final CompletableFuture<Void> undone = new CompletableFuture<>();
     private CompletableFuture<?> wait = CompletableFuture.completedFuture(null);
     private boolean isStopped;
     private boolean isAbandoned;
+
+    /** For work in the background, which has no caller to warn. */
+    Attempt() {
+        this(CompletableFuture.completedFuture(null));
+    }
+
+    Attempt(CompletableFuture<?> result) {
+        this.result = result;
+    }
+
+    /** Runs the action when the call has ended, unless its caller was told that the outcome is unknown. */
+    void unlessCallerIsWarned(Runnable action) {
+        var unused = result.whenComplete((value, failure) -> {
+            if (!Failures.isOutcomeUnknown(failure)) {
+                action.run();
+            }
+        });
+    }
 
     /** Ties a share to this attempt, and completes when its key is placed. */
     CompletableFuture<Claim> own(Share share) {
@@ -65,10 +84,6 @@ final class Attempt {
 
     synchronized boolean isStopped() {
         return isStopped;
-    }
-
-    synchronized boolean isAbandoned() {
-        return isAbandoned;
     }
 
     /** Must precede each write that acquires something without a {@link Claim}. */

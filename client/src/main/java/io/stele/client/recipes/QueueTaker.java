@@ -115,8 +115,8 @@ final class QueueTaker {
                     .toList();
             return remove(candidates)
                     .whenComplete((item, failure) -> {
-                        if (Failures.isOutcomeUnknown(failure) && attempt.isAbandoned()) {
-                            warnOfLoss(candidates, failure);
+                        if (Failures.isOutcomeUnknown(failure)) {
+                            attempt.unlessCallerIsWarned(() -> warnOfLoss(candidates, failure));
                         }
                     })
                     .thenApply(item -> {

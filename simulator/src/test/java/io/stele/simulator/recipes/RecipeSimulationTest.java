@@ -1,11 +1,13 @@
 package io.stele.simulator.recipes;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.simulator.recipes.SimProcess.Contract;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +31,11 @@ final class RecipeSimulationTest {
             }
         }
         assertEquals("", String.join("\n", failures));
+    }
+
+    @Test
+    void shouldReportAnItemWhoseRemovalIsCutOffByAClosingClient() {
+        assertDoesNotThrow(() -> new RecipeSimulation(Contract.STELE.name()).applyAsLong(7589));
     }
 
     @ParameterizedTest
