@@ -4,6 +4,7 @@ A packet for x.x.x.N goes to wanN after the one-way delay. Fragments are dropped
 Unlike netem, it needs no optional kernel module.
 """
 import collections
+import errno
 import fcntl
 import os
 import random
@@ -41,4 +42,8 @@ while True:
             queue.append((time.monotonic() + delay, packet))
     while queue and queue[0][0] <= time.monotonic():
         packet = queue.popleft()[1]
-        os.write(devices[packet[19]], packet)
+        try:
+            os.write(devices[packet[19]], packet)
+        except OSError as failure:
+            if failure.errno != errno.EIO:  # a device that is not up yet loses the packet
+                raise
