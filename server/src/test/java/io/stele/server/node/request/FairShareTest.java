@@ -15,7 +15,7 @@ import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,11 +25,18 @@ class FairShareTest {
     private static final int FLOOD = 1000;
 
     /** A segment holds a cycle's writes, as in production, so that the WAL does not pace the flood. */
-    @AutoClose
-    private final SimCluster cluster =
-            new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.walSegmentBytes = 4 * 1024 * 1024);
+    private SimCluster cluster =
+            new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.walSegmentBytes = 1024 * 1024);
 
-    private final Member leader = cluster.leader();
+    private Member leader = cluster.leader();
+
+    /** JUnit keeps the instance of a parameterized test, and two clusters nearly fill the heap. */
+    @AfterEach
+    void releaseCluster() {
+        cluster.close();
+        cluster = null;
+        leader = null;
+    }
 
     private static SimClient connect(Member member, String host) {
         return member.connect().caller(new Caller("", "", host + ":1", false));
