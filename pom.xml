@@ -25,6 +25,8 @@
     <module>transport</module>
     <module>machine</module>
     <module>backup</module>
+    <module>settings</module>
+    <module>node</module>
     <module>server</module>
     <module>client</module>
     <module>client-etcd</module>
@@ -257,6 +259,16 @@
       <dependency>
         <groupId>io.stele</groupId>
         <artifactId>stele-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-settings</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

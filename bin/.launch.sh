@@ -23,8 +23,8 @@ set -euo pipefail
 stele_root=$(readlink -f "${BASH_SOURCE[0]}")
 stele_root=${stele_root%/*/*}
 stele_root=${stele_root:-/}
-stele_modules=(membership consensus storage index protocol transport machine backup server client client-etcd ctl
-    gateway simulator perf)
+stele_modules=(membership consensus storage index protocol transport machine backup settings node server client
+    client-etcd ctl gateway simulator perf)
 
 # shellcheck disable=SC2034 # bin/stele and bin/stelectl use it
 # For the server and stelectl. Their heaps are small, and the other collectors need more threads, memory and start-up

@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>stele-server</artifactId>
-  <description>The node and the stele command</description>
+  <description>The process around the node: the stele command, hosts, lifecycle and warm-up</description>
 
   <properties>
     <test.forks>2</test.forks>
@@ -18,33 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>
-      <artifactId>stele-consensus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-index</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-transport</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-machine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-machine</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
+      <artifactId>stele-node</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -63,31 +37,13 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
-      <version>${nimbus.version}</version>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-storage</artifactId>
-      <classifier>sim</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-index</artifactId>
-      <classifier>sim</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-transport</artifactId>
-      <classifier>sim</classifier>
-      <scope>test</scope>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -113,26 +69,40 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Generates certificates. -->
-    <!-- For madvise and posix_fadvise. Without it the kernel's default read-ahead applies. -->
     <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-      <version>${jna.version}</version>
-      <scope>runtime</scope>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-machine</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <version>${bouncycastle.version}</version>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-storage</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-index</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-transport</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-backup</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
-      <artifactId>stele-backup</artifactId>
+      <artifactId>stele-node</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

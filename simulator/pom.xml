@@ -18,7 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>
-      <artifactId>stele-server</artifactId>
+      <artifactId>stele-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>

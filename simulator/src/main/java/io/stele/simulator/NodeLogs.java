@@ -1,6 +1,9 @@
 package io.stele.simulator;
 
-import io.stele.server.cli.LogSetup;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Turns off the logs of simulated nodes: the timeline replaces them, and formatting them slows a run down. */
 public final class NodeLogs {
@@ -8,6 +11,8 @@ public final class NodeLogs {
 
     /** Synchronized, because runs start on several threads and logging cannot be configured concurrently. */
     public static synchronized void silence() {
-        LogSetup.level("off");
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
+        context.getLogger("io.stele").setLevel(Level.OFF);
     }
 }
