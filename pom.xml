@@ -29,13 +29,13 @@
     <module>node</module>
     <module>server</module>
     <module>client</module>
-    <module>client-etcd</module>
+    <module>integrations/client-etcd</module>
     <module>ctl</module>
-    <module>testkit</module>
+    <module>integrations/testkit</module>
     <module>gateway</module>
-    <module>testkit-process</module>
-    <module>spring-boot-starter</module>
-    <module>bom</module>
+    <module>integrations/testkit-process</module>
+    <module>integrations/spring-boot-starter</module>
+    <module>integrations/bom</module>
     <module>simulator</module>
     <module>perf</module>
     <module>system-tests</module>

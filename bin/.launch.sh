@@ -24,7 +24,7 @@ stele_root=$(readlink -f "${BASH_SOURCE[0]}")
 stele_root=${stele_root%/*/*}
 stele_root=${stele_root:-/}
 stele_modules=(membership consensus storage index protocol transport machine backup settings node server client
-    client-etcd ctl gateway simulator perf)
+    integrations/client-etcd ctl gateway simulator perf)
 
 # shellcheck disable=SC2034 # bin/stele and bin/stelectl use it
 # For the server and stelectl. Their heaps are small, and the other collectors need more threads, memory and start-up
@@ -92,7 +92,7 @@ stele_stale() {
     jars=$(<"$classpath")
     if [[ $jars == *stele-* && $jars != *"$stele_root/"* ]]; then echo "moved"; return; fi
     for other in "${stele_modules[@]}"; do
-        if [[ $other == "$module" || $jars == *"/stele-$other-"* ]]; then
+        if [[ $other == "$module" || $jars == *"/stele-${other##*/}-"* ]]; then
             inputs+=("$stele_root/$other"/{pom.xml,src/main,src/sim})
         fi
     done
@@ -126,7 +126,7 @@ stele_build() {
         echo "stele: building ($reason)…" >&2
         # Maven overwrites jars in place. Replace each by a copy first, so that a running node keeps the old file.
         local jar
-        for jar in "$stele_root"/*/target/stele-*.jar; do
+        for jar in "$stele_root"/{,integrations/}*/target/stele-*.jar; do
             if [[ -f $jar ]]; then cp -p "$jar" "$jar.new" && mv -f "$jar.new" "$jar"; fi
         done
         # The server's first user needs stelectl next, and a second Maven run costs more than compiling it now.
@@ -135,7 +135,7 @@ stele_build() {
         (cd "$stele_root" && mvn -B -Pquick -pl "$projects" -am package) 2>&1 </dev/null | tee "$log" |
             stele_show_progress || { tail -n 40 "$log" >&2; stele_die "the build failed: see $log"; }
         # These classes were compiled without static analysis, so mvn verify must not take them as up to date.
-        rm -rf "$stele_root"/*/target/maven-status
+        rm -rf "$stele_root"/{,integrations/}*/target/maven-status
     fi
     exec 9>&-
 }

@@ -78,7 +78,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>../client-etcd/src/main/java</source>
+                <source>../integrations/client-etcd/src/main/java</source>
               </sources>
             </configuration>
           </execution>

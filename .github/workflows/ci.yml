@@ -43,5 +43,5 @@ jobs:
           java-version: 17
       - shell: bash
         run: >-
-          mvn -B -pl testkit -am verify -Dsurefire.failIfNoSpecifiedTests=false
+          mvn -B -pl :stele-testkit -am verify -Dsurefire.failIfNoSpecifiedTests=false
           -Dtest=OtherSystemsTest,RecipeRulesTest,FailingItemsTest,TypedValuesTest

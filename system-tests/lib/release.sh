@@ -8,9 +8,11 @@ if [[ -n ${JAVA_HOME:-} ]]; then PATH=$JAVA_HOME/bin:$PATH; fi
 
 # class_path CHECKOUT MODULE: the module's jar and its dependencies.
 class_path() {
-    local jars=("$1/$2/target/stele-$2"-*.jar)
+    local folder=$1/$2
+    if [[ -d $1/integrations/$2 ]]; then folder=$1/integrations/$2; fi
+    local jars=("$folder/target/stele-$2"-*.jar)
     printf '%s:' "${jars[-1]}" # the jar of an earlier version may still be there
-    cat "$1/$2/target/classpath.txt"
+    cat "$folder/target/classpath.txt"
 }
 
 fail_usage() {

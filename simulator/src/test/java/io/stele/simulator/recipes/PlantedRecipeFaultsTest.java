@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class PlantedRecipeFaultsTest {
     private static final Path SOURCES = Path.of("../client/src/main/java/io/stele/client");
-    private static final Path ETCD_SOURCES = Path.of("../client-etcd/src/main/java/io/stele/client");
+    private static final Path ETCD_SOURCES = Path.of("../integrations/client-etcd/src/main/java/io/stele/client");
     private static final int SEEDS_MAX = 1000;
 
     /** Replaces a text in a file. Only the seeds of one workload run: those that end in {@code lastDigit}. */

@@ -6,6 +6,7 @@
     <groupId>io.stele</groupId>
     <artifactId>stele-parent</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>stele-testkit-process</artifactId>
@@ -38,7 +39,7 @@
   <build>
     <resources>
       <resource>
-        <directory>../config</directory>
+        <directory>../../config</directory>
         <includes>
           <include>jvm.flags</include>
         </includes>

@@ -87,7 +87,7 @@ final class ModulePathTest {
     void shouldLinkARuntimeImage() throws Exception {
         String modulePath = String.join(
                 File.pathSeparator,
-                Path.of("../protocol/target/modules").toAbsolutePath().toString(),
+                Path.of("../../protocol/target/modules").toAbsolutePath().toString(),
                 compile("io.stele.client", MAIN),
                 "out");
         run(directory, "jlink", "-p", modulePath, "--add-modules", "app", "--output", "image");

@@ -6,6 +6,7 @@
     <groupId>io.stele</groupId>
     <artifactId>stele-parent</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>stele-client-etcd</artifactId>

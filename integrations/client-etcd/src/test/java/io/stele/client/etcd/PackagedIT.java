@@ -31,7 +31,7 @@ final class PackagedIT {
     @Test
     void shouldRunTheExampleOnBothPathsAndNameTheMissingArtifact(EmbeddedStele server, @TempDir Path directory)
             throws Exception {
-        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../docs/java-etcd.md")));
+        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../../docs/java-etcd.md")));
         assertTrue(example.find());
         String client = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(jar -> jar.matches(".*/(stele-(client|protocol|transport)|agrona)-[^/]*\\.jar"))

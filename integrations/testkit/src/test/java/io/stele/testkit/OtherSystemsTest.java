@@ -39,7 +39,7 @@ final class OtherSystemsTest {
         Path log = directory.resolve("log");
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "@../config/jvm.flags",
+                        "@../../config/jvm.flags",
                         "-ea",
                         "-XX:TieredStopAtLevel=1",
                         "-Djava.nio.file.spi.DefaultFileSystemProvider=" + WindowsFiles.class.getName(),

@@ -6,6 +6,7 @@
     <groupId>io.stele</groupId>
     <artifactId>stele-parent</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>stele-testkit</artifactId>
@@ -93,7 +94,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>../client/src/samples/java</source>
+                <source>../../client/src/samples/java</source>
               </sources>
             </configuration>
           </execution>
