@@ -94,6 +94,8 @@
               <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
               <classpathDependencyExcludes>
                 <exclude>io.netty:*</exclude>
+                <exclude>io.stele:stele-settings</exclude>
+                <exclude>io.stele:stele-node</exclude>
                 <exclude>io.stele:stele-server</exclude>
                 <exclude>io.stele:stele-gateway</exclude>
               </classpathDependencyExcludes>
