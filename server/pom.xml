@@ -20,6 +20,13 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-node</artifactId>
     </dependency>
+    <!-- The descriptor of the released module stele.server. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-node</artifactId>
+      <version>${project.version}</version>
+      <classifier>module</classifier>
+    </dependency>
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
@@ -138,4 +145,18 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Automatic-Module-Name>stele.server.process</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
