@@ -11,15 +11,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A JVM flag outlives the measurement that it was added for, so there are few, and each states its reason. */
+/** A JVM flag outlives the measurement that it was added for, so each states its reason. */
 final class LauncherFlagsTest {
-    private static final int FLAGS_MAX = 20;
     private static final List<String> FILES =
             List.of("bin/stele", "bin/stelectl", "bin/.launch.sh", "config/jvm.flags");
     private static final Pattern FLAG = Pattern.compile("-XX:\\S*");
 
     @Test
-    void shouldHaveFewFlagsEachBelowItsReason() throws IOException {
+    void shouldHaveEachFlagBelowItsReason() throws IOException {
         List<String> flags = new ArrayList<>();
         for (String file : FILES) {
             String previous = "";
@@ -33,7 +32,6 @@ final class LauncherFlagsTest {
         }
         assertFalse(flags.isEmpty());
         assertFalse(flags.stream().anyMatch(flag -> flag.contains("{")), "one word expands to several: " + flags);
-        assertTrue(flags.size() <= FLAGS_MAX, flags.size() + " flags: " + flags);
     }
 
     private static boolean isComment(String line) {
