@@ -41,13 +41,11 @@ final class MembershipTracker {
         return active;
     }
 
-    /** Whether another configuration has become active since the previous call. */
-    boolean takeChanged() {
-        boolean was = changed;
+    void clearChanged() {
         changed = false;
-        return was;
     }
 
+    /** Whether another configuration has become active since the last {@link Ready}. */
     boolean hasChanged() {
         return changed;
     }

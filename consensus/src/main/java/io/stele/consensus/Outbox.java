@@ -97,7 +97,7 @@ final class Outbox {
         reportedRole = raft.role();
         reportedTerm = raft.term();
         reportedLeaderId = raft.leaderId();
-        ready.membershipChanged = membership.takeChanged();
+        membership.clearChanged();
         for (int i = 0; i < ready.messages.count(); i++) {
             raft.trace().onSend(ready.messages.get(i));
         }

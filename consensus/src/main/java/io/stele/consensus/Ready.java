@@ -41,7 +41,6 @@ public final class Ready {
     long committedFrom;
     long committedTo;
     boolean roleChanged;
-    boolean membershipChanged;
 
     Ready() {}
 
@@ -132,10 +131,5 @@ public final class Ready {
     /** Whether the role, term or leader has changed since the last batch; the core has the new values. */
     public boolean roleChanged() {
         return roleChanged;
-    }
-
-    /** Whether another membership has become active; the core has the new one. */
-    public boolean membershipChanged() {
-        return membershipChanged;
     }
 }

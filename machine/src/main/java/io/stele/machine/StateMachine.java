@@ -277,10 +277,6 @@ public final class StateMachine implements MachineView {
         return state.leases;
     }
 
-    SessionTable sessions() {
-        return state.sessions;
-    }
-
     PageStore store() {
         return state.store;
     }

@@ -54,8 +54,8 @@ class FairEvictionTest {
             for (int i = 0; i < 1100; i++) {
                 openSession(fixture, "eve");
             }
-            assertEquals(level == 3, fixture.machine().sessions().exists(ofRoot));
-            assertFalse(fixture.machine().sessions().exists(ofEve));
+            assertEquals(level == 3, SessionTableTest.hasSession(fixture, ofRoot));
+            assertFalse(SessionTableTest.hasSession(fixture, ofEve));
             assertTrue(fixture.machine().sessionCount() <= 1024);
             fixture.check();
         }

@@ -12,6 +12,7 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.SessionDescriptor;
+import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.transport.ApiError;
@@ -192,7 +193,7 @@ class SessionTableTest {
             assertEquals(40 - SessionTable.EVICTION_BATCH + 1, small.machine().sessionCount());
             for (int i = 0; i < 40; i++) {
                 boolean isOld = i != 0 && i != 3 && i < SessionTable.EVICTION_BATCH + 2;
-                assertEquals(!isOld, small.machine().sessions().exists(ids.get(i)), "session " + i);
+                assertEquals(!isOld, hasSession(small, ids.get(i)), "session " + i);
             }
             assertEquals(ids.size(), ids.stream().distinct().count(), "the same count, but different sessions");
             small.check();
@@ -254,5 +255,9 @@ class SessionTableTest {
 
     private BTree sessions() {
         return fixture.store().tree(TreeIds.SESSIONS);
+    }
+
+    static boolean hasSession(MachineFixture fixture, long id) {
+        return new SessionTable(fixture.store(), new StateDigest()).exists(id);
     }
 }

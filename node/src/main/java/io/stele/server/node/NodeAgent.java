@@ -394,11 +394,6 @@ public final class NodeAgent implements Agent {
         return sleepNs;
     }
 
-    /** Completed rounds of the corruption check; for tests. */
-    public long auditCount() {
-        return corruptionCheck.roundCount();
-    }
-
     /** Long ranges in progress; for tests. */
     public int openScanCount() {
         return pipeline.openScanCount();

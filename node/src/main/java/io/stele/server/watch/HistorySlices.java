@@ -7,7 +7,6 @@ final class HistorySlices {
     private final HistorySlice[] slices;
     private HistoryReader history;
     private long useCount;
-    private long loadCount;
 
     HistorySlices(WatchLimits limits) {
         slices = new HistorySlice[limits.sliceCount];
@@ -51,12 +50,6 @@ final class HistorySlices {
         }
         oldest.load(history, main, sub);
         oldest.lastUse = ++useCount;
-        loadCount++;
         return oldest;
-    }
-
-    /** Slices read from the page store so far. */
-    long loadCount() {
-        return loadCount;
     }
 }

@@ -130,11 +130,6 @@ public final class WatchHub {
         return catchUp.sessionCount();
     }
 
-    /** Slices of history read from the page store so far. */
-    public long slicesRead() {
-        return slices.loadCount();
-    }
-
     // ---- requests
 
     /** Handles a create request. */

@@ -65,7 +65,7 @@ final class LiveDamageTest {
         assertEquals(VALUE, victim.getNow(KEY, false));
         cluster.until(
                 "no checkpoint in progress",
-                () -> victim.node.store().durableEpoch() == victim.node.store().epoch() - 1);
+                () -> !victim.node.checkpointAgent().isBusy());
         victim.node.store().checkpoint();
         damage(victim);
         cluster.until("fenced", victim.node::isFenced);

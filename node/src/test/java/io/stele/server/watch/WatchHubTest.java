@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.StateBootstrap;
 import io.stele.machine.model.Request;
+import io.stele.server.node.Fields;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -364,7 +366,7 @@ class WatchHubTest {
         assertEquals(0, fixture.received(1).eventCount);
         assertEquals(200, fixture.received(2).eventCount);
         assertEquals(1, fixture.hub.sessionsBehind());
-        assertEquals(0, fixture.hub.slicesRead(), "no history is read for the stalled watcher");
+        assertEquals(0, slicesRead(), "no history is read for the stalled watcher");
         fixture.progress(1);
         assertEquals(1, fixture.received(1).progressRevision);
         fixture.connection(1).hasCapacity = true;
@@ -435,7 +437,7 @@ class WatchHubTest {
         for (int connection = 1; connection <= 20; connection++) {
             assertEquals(500, revisions(connection, 7).size());
         }
-        assertTrue(fixture.hub.slicesRead() <= 2, "read " + fixture.hub.slicesRead());
+        assertTrue(slicesRead() <= 2, "read " + slicesRead());
     }
 
     @Test
@@ -526,5 +528,13 @@ class WatchHubTest {
         assertEquals(2, fixture.hub.watchCount());
         fixture.create(2, 3, "k".repeat(2000), "", 0);
         assertEquals(2, fixture.received(2).errors.size(), "keys take up memory, too");
+    }
+
+    /** Each read of the history takes an unused slice, as long as there is one. */
+    private long slicesRead() {
+        HistorySlice[] slices = (HistorySlice[]) Fields.read(fixture.hub, "slices", "slices");
+        long used = Arrays.stream(slices).filter(slice -> slice.lastUse > 0).count();
+        assertTrue(used < slices.length, "every slice has been used");
+        return used;
     }
 }

@@ -77,11 +77,6 @@ public final class BulkLoad implements AutoCloseable {
         return length > 0;
     }
 
-    /** The file offset that the background syncs have reached. */
-    long syncedEnd() {
-        return syncedEnd;
-    }
-
     /** Ends the threads, and throws what one has failed with. The store must then be discarded. */
     @Override
     public void close() {

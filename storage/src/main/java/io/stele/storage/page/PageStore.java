@@ -355,11 +355,6 @@ public final class PageStore implements AutoCloseable {
         return epochs.current();
     }
 
-    /** Epoch of the durable root. */
-    public long durableEpoch() {
-        return durable.epoch;
-    }
-
     /** Bytes that the current state takes. */
     public long spaceUsed() {
         return accounts.usedBytes();

@@ -80,8 +80,8 @@ final class ModelTree {
             expected = entries.higherEntry(expected.getKey());
         }
         assertEquals(expected != null, valid);
-        expected = entries.floorEntry(key);
-        valid = cursor.seekFloor(new UnsafeBuffer(key), 0, key.length);
+        expected = entries.lowerEntry(key);
+        valid = cursor.seek(new UnsafeBuffer(key), 0, key.length) ? cursor.previous() : cursor.last();
         for (int i = 0; i < steps && expected != null; i++) {
             assertEntry(expected, cursor);
             valid = cursor.previous();

@@ -15,6 +15,7 @@ import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.checkpoint.Checkpoint;
 import io.stele.storage.page.cursor.Cursor;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Values that wait for the writer thread are read, frozen and made durable like those in the file. */
 final class WriterThreadTest {
@@ -153,7 +155,8 @@ final class WriterThreadTest {
     /** On a real file, because the simulated disk cannot map the range that a bulk load syncs. */
     @Test
     @Timeout(120)
-    void shouldSyncALongLoadInTheBackground(@TempDir Path directory) throws InterruptedException {
+    void shouldSyncALongLoadInTheBackground(@TempDir Path directory) throws Exception {
+        Field syncedEnd = BulkLoad.class.getDeclaredField("syncedEnd");
         Random random = new Random(1);
         try (DiskFileStore files = DiskFileStore.open(directory);
                 PageStore loaded = open(files)) {
@@ -162,7 +165,9 @@ final class WriterThreadTest {
                 for (int key = 0; key < 2000; key++) {
                     put(key, 20_000, random);
                 }
-                while (writer.syncedEnd() < 32 << 20) {
+                while ((long) ReflectionSupport.tryToReadFieldValue(syncedEnd, writer)
+                                .get()
+                        < 32 << 20) {
                     Thread.sleep(5);
                 }
             }

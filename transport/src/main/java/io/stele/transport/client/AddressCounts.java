@@ -49,8 +49,4 @@ final class AddressCounts {
             counts.computeIfPresent(key, (address, count) -> count == 1 ? null : count - 1);
         }
     }
-
-    int addressCount() {
-        return counts.size();
-    }
 }

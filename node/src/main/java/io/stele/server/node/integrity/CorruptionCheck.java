@@ -78,7 +78,6 @@ public final class CorruptionCheck {
     private long askedNs;
     private long agreedIndex = NEVER;
     private boolean agreedByAll;
-    private long roundCount;
     private long seenIndex = NEVER;
 
     /** The last time at which every applied entry was covered by a round. */
@@ -128,11 +127,6 @@ public final class CorruptionCheck {
     /** A restarted member's state has to be checked again. */
     public void onPeerRestarted() {
         agreedIndex = NEVER;
-    }
-
-    /** The number of completed rounds; for tests. */
-    public long roundCount() {
-        return roundCount;
     }
 
     // The leader
@@ -214,7 +208,6 @@ public final class CorruptionCheck {
     private void conclude(boolean complete) {
         DigestRound ended = round;
         ended.close();
-        roundCount++;
         boolean hasMajority = ended.majority() >= 0;
         if (!hasMajority && ended.hasDifference(true)) {
             integrity.corruptCluster(true, ended.logIndex());

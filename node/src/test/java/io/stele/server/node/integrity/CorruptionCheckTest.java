@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.StateCheck;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
+import io.stele.server.node.Fields;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.FileStore;
@@ -16,7 +17,9 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.transport.codec.MemberOperation;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -35,17 +38,18 @@ final class CorruptionCheckTest {
     void shouldCompareStatesAsLongAsEntriesAreApplied() {
         Member leader = cluster.leader();
         cluster.rounds(1000);
-        long before = leader.node.nodeAgent().auditCount();
+        Object check = Fields.read(leader.node.nodeAgent(), "corruptionCheck");
+        Set<Object> agreed = new HashSet<>();
         for (int i = 0; i < 50; i++) {
             assertEquals("ok", leader.putNow("a", "" + i));
             cluster.rounds(10);
+            agreed.add(Fields.read(check, "agreedIndex"));
         }
-        long after = leader.node.nodeAgent().auditCount();
-        assertTrue(after - before >= 10, "rounds: " + (after - before));
+        assertTrue(agreed.size() > 10, "agreed at " + agreed);
         cluster.rounds(1000);
-        long atRest = leader.node.nodeAgent().auditCount();
+        Object atRest = Fields.read(check, "beganNs");
         cluster.rounds(1000);
-        assertEquals(atRest, leader.node.nodeAgent().auditCount(), "an idle cluster has nothing to compare");
+        assertEquals(atRest, Fields.read(check, "beganNs"), "an idle cluster has nothing to compare");
     }
 
     @Test

@@ -41,13 +41,6 @@ public final class Cursor {
         return valid;
     }
 
-    /** Goes to the last entry at or before the key; false if there is none. */
-    public boolean seekFloor(DirectBuffer keyBuffer, int offset, int length) {
-        boolean found = descend(keyBuffer, offset, length);
-        valid = root.height > 0;
-        return found || (valid && previous());
-    }
-
     public boolean first() {
         path.begin();
         valid = root.height > 0;
@@ -161,9 +154,9 @@ public final class Cursor {
         return path.rank();
     }
 
-    private boolean descend(DirectBuffer keyBuffer, int offset, int length) {
+    private void descend(DirectBuffer keyBuffer, int offset, int length) {
         searchKey.set(keyBuffer, offset, Math.min(length, PageDescriptor.KEY_LENGTH_MAX));
         path.begin();
-        return path.descend(searchKey);
+        path.descend(searchKey);
     }
 }
