@@ -52,7 +52,7 @@ public final class AeronPeerLink implements PeerLink {
     /** A driver thread is woken after about this many polled bytes, to tell their senders that the window has moved. */
     private static final int UNREPORTED_BYTES_MAX = 64 * 1024;
 
-    private record Peer(PeerRoute route, PeerKeys keys, KeyRenewal renewal) {}
+    private record Peer(PeerRoute route, PeerKeys keys, KeyRenewal renewal, DatagramPeer arrivals) {}
 
     private record Destination(long memberId, InetSocketAddress address) {}
 
@@ -66,7 +66,7 @@ public final class AeronPeerLink implements PeerLink {
     private final FrameAuthenticator authenticator;
     private final KeyExchange keyExchange;
     private final PeerListeners listeners;
-    private final IncomingStreams incoming = new IncomingStreams(this::onPiece, this::reset);
+    private final IncomingStreams incoming = new IncomingStreams(this::onPiece, this::isRepairable, this::reset);
     private final DatagramLayer datagrams;
     private final Consumer<InetSocketAddress> absences = this::onAbsent;
     private final BufferBacking backing;
@@ -195,11 +195,11 @@ public final class AeronPeerLink implements PeerLink {
             new PeerStream(memberId, StreamKind.BULK, sealer, encrypter, keys)
         };
         PeerRoute route = new PeerRoute(streams, this::openStreams, context, this::onError);
-        Peer peer = new Peer(route, keys, new KeyRenewal(route, keys, keyExchange, context));
+        datagrams.addPeer(memberId, keys);
+        Peer peer = new Peer(route, keys, new KeyRenewal(route, keys, keyExchange, context), datagrams.peer(memberId));
         peers.put(memberId, peer);
         inOrder.add(peer);
         keyExchange.addPeer(memberId, keys);
-        datagrams.addPeer(memberId, keys);
         return peer;
     }
 
@@ -372,9 +372,18 @@ public final class AeronPeerLink implements PeerLink {
         }
     }
 
+    /** Null if the member has been removed. */
+    private DatagramPeer senderOf(Image image) {
+        return datagrams.senderOf(PeerDriver.streamKind(image.subscription().streamId()), image.sessionId());
+    }
+
+    private boolean isRepairable(Image image) {
+        DatagramPeer sender = senderOf(image);
+        return sender != null && isConnected(sender.memberId()) && isHeard(sender.memberId());
+    }
+
     private void reset(Image image, String damage) {
-        DatagramPeer sender =
-                datagrams.senderOf(PeerDriver.streamKind(image.subscription().streamId()), image.sessionId());
+        DatagramPeer sender = senderOf(image);
         counters.onStreamReset();
         refusalLog.onReset(sender == null ? 0 : sender.memberId(), damage);
         try {
@@ -479,6 +488,7 @@ public final class AeronPeerLink implements PeerLink {
         for (int i = 0; i < inOrder.size(); i++) {
             inOrder.get(i).route.onTick(nowNs);
             inOrder.get(i).renewal.onTick(nowNs);
+            inOrder.get(i).arrivals.onTick();
         }
         listeners.onTick(nowNs);
         backing.onTick(inOrder.size());
@@ -586,6 +596,7 @@ public final class AeronPeerLink implements PeerLink {
         Peer peer = peers.get(memberId);
         return peer != null
                 && peer.keys.canSend()
+                && peer.arrivals.silentTicks() <= context.livenessNs / CARE_INTERVAL_NS
                 && listeners.hasStream(memberId, StreamKind.URGENT, sessions)
                 && listeners.hasStream(memberId, StreamKind.BULK, sessions);
     }

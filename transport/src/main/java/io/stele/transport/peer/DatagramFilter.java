@@ -190,6 +190,8 @@ final class DatagramFilter {
             }
             peer.onSetup(setup.mtuLength());
             layer.onSetup();
+        } else {
+            peer.onHeard();
         }
         sink.onPacket(packet, length, source);
         return true;

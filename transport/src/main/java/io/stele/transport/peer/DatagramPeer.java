@@ -3,6 +3,7 @@ package io.stele.transport.peer;
 import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.KEY_ID_OFFSET;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 
 /** The driver thread's state for one peer. */
@@ -10,6 +11,7 @@ final class DatagramPeer {
     private final long memberId;
     private final PeerKeys keys;
     private final DatagramCounts counts;
+    private final AtomicLong silentTicks = new AtomicLong();
     private int datagramLength = Integer.MAX_VALUE;
 
     DatagramPeer(long memberId, PeerKeys keys, DatagramCounts counts) {
@@ -56,6 +58,21 @@ final class DatagramPeer {
             }
         }
         return null;
+    }
+
+    /** Data or a heartbeat has arrived on one of the peer's streams. */
+    void onHeard() {
+        silentTicks.lazySet(0);
+    }
+
+    /** Called by the polling thread. A pause of this process has no ticks, and so is not the peer's silence. */
+    void onTick() {
+        silentTicks.incrementAndGet();
+    }
+
+    /** Any thread. */
+    long silentTicks() {
+        return silentTicks.get();
     }
 
     void onSetup(int mtu) {

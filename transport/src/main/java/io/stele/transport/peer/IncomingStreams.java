@@ -11,6 +11,7 @@ import io.aeron.logbuffer.Header;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -33,16 +34,19 @@ final class IncomingStreams implements FragmentHandler {
     static final int STALLED_TICKS_MAX = 30;
 
     private final FragmentHandler pieces;
+    private final Predicate<Image> isRepairable;
     private final BiConsumer<Image, String> resets;
     private final Long2ObjectHashMap<Stream> streams = new Long2ObjectHashMap<>();
     private final UnsafeBuffer message = new UnsafeBuffer(0, 0);
     private int assemblyBytes;
 
     /**
+     * @param isRepairable whether datagrams pass to and from a stream's sender, so that a gap should close
      * @param resets receives each stream that is reset, with the reason
      */
-    IncomingStreams(FragmentHandler pieces, BiConsumer<Image, String> resets) {
+    IncomingStreams(FragmentHandler pieces, Predicate<Image> isRepairable, BiConsumer<Image, String> resets) {
         this.pieces = pieces;
+        this.isRepairable = isRepairable;
         this.resets = resets;
     }
 
@@ -156,7 +160,7 @@ final class IncomingStreams implements FragmentHandler {
             long complete = counters.getCounterValue(completeCounter);
             boolean isStalled = complete == completePosition && complete != counters.getCounterValue(highestCounter);
             completePosition = complete;
-            stalledTicks = isStalled ? stalledTicks + 1 : 0;
+            stalledTicks = isStalled && isRepairable.test(image) ? stalledTicks + 1 : 0;
             if (stalledTicks > STALLED_TICKS_MAX) {
                 fail("a gap is not being repaired");
             }

@@ -39,9 +39,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 /**
  * The embedded media driver and its client, configured for members that send heartbeats every few dozen milliseconds.
  *
- * <p>A silent peer's streams end after one second. A peer that restarts at the same address is received at once, even
- * if its old streams still exist. A pause of this process ends nothing: the driver has no other client, so its client
- * timeout is a day.
+ * <p>The streams to a silent peer take no more frames after one second. Those from it end only after seven, so a
+ * shorter pause or outage loses no frame. A peer that restarts at the same address is received at once, even if its old
+ * streams still exist. A pause of this process never ends the driver: it has no other client, so its client timeout is
+ * a day.
  */
 final class PeerDriver implements AutoCloseable {
     /**
@@ -196,7 +197,7 @@ final class PeerDriver implements AutoCloseable {
                 .socketSndbufLength(Math.min(SOCKET_BUFFER_MAX, grantedSendBuffer()))
                 .initialWindowLength(Math.min(WINDOW_MAX, receiveBuffer))
                 .conductorBufferLength(CONTROL_BUFFER_LENGTH + RingBufferDescriptor.TRAILER_LENGTH)
-                .imageLivenessTimeoutNs(context.livenessNs)
+                .imageLivenessTimeoutNs(context.livenessNs + context.graceNs)
                 .publicationConnectionTimeoutNs(context.livenessNs)
                 .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(200))
                 .statusMessageTimeoutNs(TimeUnit.MILLISECONDS.toNanos(100))

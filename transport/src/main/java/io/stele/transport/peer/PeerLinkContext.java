@@ -30,8 +30,11 @@ public final class PeerLinkContext {
     int frameLengthMax = 16 * 1024 * 1024;
     boolean dedicated;
     boolean hasSpareCore;
-    /** How long a stream, and the frames in it, outlive its last packet. */
+    /** A peer that is silent for this long counts as disconnected. */
     long livenessNs = TimeUnit.SECONDS.toNanos(1); // tests raise it
+
+    /** How much longer its streams keep their frames. Together, the two cover the timeout of a forwarded request. */
+    long graceNs = TimeUnit.SECONDS.toNanos(6); // tests raise it
 
     long timeoutNs = TimeUnit.SECONDS.toNanos(10); // tests lower it
     int backingPeriodTicks = BufferBacking.PERIOD_TICKS; // tests lower it

@@ -66,7 +66,7 @@ final class PeerStream {
 
     /** Whether the peer is connected but the stream is full. */
     boolean isBackPressured() {
-        return isUnfinished || (isConnected() && publication.availableWindow() <= 0);
+        return isConnected() && (isUnfinished || publication.availableWindow() <= 0);
     }
 
     /** Switches to a new publication. The previous one, if any, has ended. */
@@ -96,7 +96,7 @@ final class PeerStream {
             return SendResult.NOT_CONNECTED;
         }
         if (isUnfinished) {
-            return SendResult.BACK_PRESSURED;
+            return isConnected() ? SendResult.BACK_PRESSURED : SendResult.NOT_CONNECTED;
         }
         int pieceLength = PeerFrameDescriptor.HEADER_LENGTH + length;
         boolean isBatched =
@@ -121,16 +121,15 @@ final class PeerStream {
         return SendResult.QUEUED;
     }
 
-    /** Offers the batch. It is kept under back pressure, and lost if the peer or its keys are gone. */
+    /** Offers the batch. It is kept while the stream refuses it, and lost if the keys are gone. */
     private int flush() {
         if (batchLength == 0) {
             return SendResult.QUEUED;
         }
         int bodyAt = PeerFrameDescriptor.HEADER_LENGTH;
-        int result = keys.forSending() == null
-                ? SendResult.NOT_CONNECTED
-                : offer(batch, batch, bodyAt, batchLength - bodyAt);
-        if (result != SendResult.BACK_PRESSURED) {
+        boolean hasKeys = keys.forSending() != null;
+        int result = hasKeys ? offer(batch, batch, bodyAt, batchLength - bodyAt) : SendResult.NOT_CONNECTED;
+        if (result == SendResult.QUEUED || !hasKeys) {
             batchLength = 0;
         }
         return result;
@@ -175,20 +174,20 @@ final class PeerStream {
         return publication != null && publication.registrationId() == registrationId;
     }
 
-    /** Sends the batch, or more of an unfinished frame; returns how many pieces. */
+    /** Sends the batch, or more of an unfinished frame; returns how many pieces. Both wait for a silent peer. */
     int resume() {
         int pieces = batchLength > 0 && flush() == SendResult.QUEUED ? 1 : 0;
-        while (isUnfinished) {
+        while (isUnfinished && isConnected() && keys.canSend()) {
             int left = frameLength - sent;
             int length = Math.min(left, pieceLengthMax);
             int result = offer(sent, unfinished, unfinished.capacity() - left, length);
-            if (result == SendResult.BACK_PRESSURED) {
+            if (result != SendResult.QUEUED) {
                 return pieces;
             }
             sent += length;
             pieces++;
-            if (result != SendResult.QUEUED || sent == frameLength) {
-                forget(); // sent, or the peer is gone and has lost the frame's start
+            if (sent == frameLength) {
+                forget();
             }
         }
         return pieces;

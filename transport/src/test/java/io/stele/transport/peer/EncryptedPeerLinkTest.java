@@ -59,6 +59,7 @@ class EncryptedPeerLinkTest {
     private boolean authenticatesDatagrams = true;
     private boolean encryptsDatagrams;
     private boolean hasSpareCore;
+    private boolean keepsStreams;
     private long livenessNs = TimeUnit.SECONDS.toNanos(10);
 
     @BeforeEach
@@ -234,6 +235,48 @@ class EncryptedPeerLinkTest {
             return older.received.events.contains("1: secret");
         });
         assertFalse(older.tap.hasSeen("secret"));
+    }
+
+    /** The stream has a gap and is full when it disconnects, with a batch or the end of a long frame still waiting. */
+    @ParameterizedTest
+    @ValueSource(ints = {3_000, 5_000_000})
+    @Tag("slow")
+    void shouldDeliverEveryAcceptedFrameAfterAnOutage(int length) throws IOException {
+        encryptsDatagrams = true;
+        livenessNs = TimeUnit.SECONDS.toNanos(1);
+        keepsStreams = true;
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, true);
+        awaitEncryptedDatagrams(one, two);
+        deliver(one, two, "before");
+
+        List<byte[]> relayed = two.tap.relayed();
+        two.tap.lose(() -> relayed.get(relayed.size() - 1).length > 1200);
+        until(() -> one.send(2, "x".repeat(3_000)) == SendResult.QUEUED);
+        passTicks(2);
+        two.tap.lose(() -> false);
+        members.forEach(member -> member.tap.cut(true));
+        AtomicLong accepted = new AtomicLong(1);
+        until(() -> {
+            while (one.send(2, "x".repeat(length)) == SendResult.QUEUED) {
+                accepted.incrementAndGet();
+            }
+            return !one.link.isConnected(2) && !two.link.isHeard(1);
+        });
+        passTicks(IncomingStreams.STALLED_TICKS_MAX + 1);
+        members.forEach(member -> member.tap.cut(false));
+
+        until(() -> one.send(2, "after") == SendResult.QUEUED);
+        until(() -> two.received.events.contains("1: after"));
+        assertEquals(accepted.get() + 1, two.received.frames.size());
+        until(() -> two.link.isHeard(1));
+    }
+
+    private void passTicks(int count) throws IOException {
+        long tickNs = TimeUnit.MILLISECONDS.toNanos(100);
+        long endNs = skippedNs.get() + count * tickNs;
+        until(() -> skippedNs.addAndGet(tickNs) > endNs);
     }
 
     @Test
@@ -472,6 +515,10 @@ class EncryptedPeerLinkTest {
                     .log(warnings::add);
             context.clock = EncryptedPeerLinkTest.this::nowNs;
             context.livenessNs = livenessNs;
+            if (keepsStreams) {
+                context.graceNs = TimeUnit.HOURS.toNanos(1);
+                context.timeoutNs = TimeUnit.HOURS.toNanos(1);
+            }
             link = new AeronPeerLink(context);
             if (authenticatesDatagrams) {
                 link.authenticateDatagrams();

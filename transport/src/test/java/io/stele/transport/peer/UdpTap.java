@@ -27,6 +27,7 @@ final class UdpTap implements AutoCloseable {
     private final List<byte[]> relayed = new ArrayList<>();
 
     private BooleanSupplier isLost = () -> false;
+    private boolean isCut;
 
     UdpTap(int port, int memberPort) throws IOException {
         front = open(port);
@@ -36,6 +37,11 @@ final class UdpTap implements AutoCloseable {
     /** Drops the datagrams to the member for which this is true. */
     void lose(BooleanSupplier value) {
         isLost = value;
+    }
+
+    /** Drops all datagrams, in both directions. */
+    void cut(boolean value) {
+        isCut = value;
     }
 
     boolean hasSeen(String text) {
@@ -65,13 +71,15 @@ final class UdpTap implements AutoCloseable {
                 bySender.put(from, open(0));
             }
             relayed.add(Arrays.copyOf(buffer.array(), buffer.limit()));
-            if (!isLost.getAsBoolean()) {
+            if (!isCut && !isLost.getAsBoolean()) {
                 bySender.get(from).send(buffer, member);
             }
         }
         for (Map.Entry<SocketAddress, DatagramChannel> back : bySender.entrySet()) {
             while (receive(back.getValue()) != null) {
-                front.send(buffer, back.getKey());
+                if (!isCut) {
+                    front.send(buffer, back.getKey());
+                }
             }
         }
     }
