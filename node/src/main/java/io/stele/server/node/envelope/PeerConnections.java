@@ -19,6 +19,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The client link, extended by a virtual connection for each request that another member has forwarded:
@@ -32,6 +33,9 @@ import org.agrona.collections.LongArrayList;
  * </pre>
  *
  * <p>A handler therefore need not know where a request came from.
+ *
+ * <p>A pause of either member disconnects the two for a moment. While the other member may still wait for a reply, that
+ * counts as back pressure, so the reply is kept.
  */
 public final class PeerConnections implements ClientLink {
     /** The connection of this member's own requests, whose replies are dropped. */
@@ -50,10 +54,14 @@ public final class PeerConnections implements ClientLink {
 
     private final ClientLink clients;
     private final Peers peers;
+    private final NanoClock clock;
     private final LongArrayList members = new LongArrayList();
 
     /** Parallel to {@link #members}: the member's boot ID, because request IDs restart with each boot. */
     private final LongArrayList bootIds = new LongArrayList();
+
+    /** Parallel to {@link #members}: when the last request of that boot times out. */
+    private final LongArrayList deadlinesNs = new LongArrayList();
 
     /** The numbers of those boots that expand the outline of a long reply themselves. */
     private final BitSet expanding = new BitSet();
@@ -65,9 +73,10 @@ public final class PeerConnections implements ClientLink {
     /** The number of frames sent so far, for each unfinished multi-frame reply. */
     private final Long2LongHashMap sentPieces = new Long2LongHashMap(0);
 
-    public PeerConnections(ClientLink clients, Peers peers) {
+    public PeerConnections(ClientLink clients, Peers peers, NanoClock clock) {
         this.clients = clients;
         this.peers = peers;
+        this.clock = clock;
     }
 
     @Override
@@ -95,7 +104,9 @@ public final class PeerConnections implements ClientLink {
             number = members.size();
             members.addLong(memberId);
             bootIds.addLong(bootId);
+            deadlinesNs.addLong(0);
         }
+        deadlinesNs.setLong(number, clock.nanoTime() + Envelope.TIMEOUT_NS);
         return Long.MIN_VALUE | ((long) (number & PEER_MASK) << PEER_SHIFT) | (requestId & REQUEST_MASK);
     }
 
@@ -174,7 +185,9 @@ public final class PeerConnections implements ClientLink {
             long connectionId, byte outcome, boolean isPartial, DirectBuffer source, int offset, int length) {
         int number = (int) (connectionId >>> PEER_SHIFT) & PEER_MASK;
         long memberId = members.getLong(number);
-        if (length > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(memberId)) {
+        boolean isAwaited = clock.nanoTime() - deadlinesNs.getLong(number) < 0;
+        if ((isAwaited && !peers.isConnected(memberId))
+                || (length > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(memberId))) {
             return SendResult.BACK_PRESSURED;
         }
         MutableDirectBuffer frame = LongBuffer.orReused(buffer, REPLY_HEADER_LENGTH + length);
@@ -188,12 +201,15 @@ public final class PeerConnections implements ClientLink {
                 .bootId(bootIds.getLong(number));
         reply.putFrame(source, offset, length);
         int result = peers.send(memberId, StreamKind.BULK, frame, 0, reply.limit());
+        if (result == SendResult.NOT_CONNECTED) {
+            result = isAwaited ? SendResult.BACK_PRESSURED : SendResult.CLOSED;
+        }
         if (result == SendResult.QUEUED && isPartial) {
             sentPieces.put(connectionId, piece + 1);
         } else if (result != SendResult.BACK_PRESSURED && piece > 0) {
             sentPieces.remove(connectionId);
         }
-        return result == SendResult.NOT_CONNECTED ? SendResult.CLOSED : result;
+        return result;
     }
 
     @Override

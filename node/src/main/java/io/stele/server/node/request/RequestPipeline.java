@@ -99,7 +99,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         raft = log.proposer();
         this.diagnostics = diagnostics;
         counters = diagnostics.counters();
-        PeerConnections connections = new PeerConnections(clients, peers);
+        PeerConnections connections = new PeerConnections(clients, peers, time);
         responder = new Responder(
                 connections,
                 raft,

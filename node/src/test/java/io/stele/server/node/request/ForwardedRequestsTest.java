@@ -67,6 +67,33 @@ final class ForwardedRequestsTest {
         }
     }
 
+    @Test
+    void shouldKeepAReplyWhileTheForwardingMemberIsDisconnected() {
+        Outage outage = new Outage();
+        try (SimCluster cluster = new SimCluster(3, outage)) {
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            assertEquals("ok", follower.putNow("key", "1"));
+            long before = leader.machine().revision();
+            outage.receiver = follower.node.raft().memberId();
+            follower.put(1, "key", "2");
+            cluster.until("the put is applied", () -> leader.machine().revision() > before);
+            outage.receiver = 0;
+            assertEquals("ok", follower.answer());
+            assertEquals(before + 1, leader.machine().revision());
+        }
+    }
+
+    /** The streams to one member are disconnected. */
+    private static final class Outage implements SimPeerFaults {
+        private long receiver;
+
+        @Override
+        public boolean isConnected(long from, long to) {
+            return to != receiver;
+        }
+    }
+
     private static void checkEachWriteIsOneRevision(SimPeerFaults networkFaults) {
         try (SimCluster cluster = new SimCluster(3, networkFaults)) {
             Member leader = cluster.leader();
