@@ -20,10 +20,17 @@ export function toText(bytes) {
   }
 }
 
+/** The start of the UTF-8 character that holds this byte. */
+function characterStart(bytes, index) {
+  const found = /[\xc2-\xf4][\x80-\xbf]{1,3}$/.exec(bytes.slice(Math.max(0, index - 3), index + 1));
+  return found ? index + 1 - found[0].length : index;
+}
+
 /** Writes \xNN for what is invisible or not UTF-8, so that no two keys have the same text. */
 export function printable(bytes, lengthMax = Infinity) {
   if (bytes.length > lengthMax) {
-    return `${printable(bytes.slice(0, lengthMax / 2))}…${printable(bytes.slice(-lengthMax / 2))}`;
+    const [head, tail] = [lengthMax / 2, bytes.length - lengthMax / 2].map(index => characterStart(bytes, index));
+    if (head < tail) return `${printable(bytes.slice(0, head))}…${printable(bytes.slice(tail))}`;
   }
   return bytes.replace(UTF8_CHARACTER_OR_BYTE, found => {
     if (found === '\\') return '\\\\';

@@ -107,7 +107,7 @@ export class KeysView {
     const queue = pair && isLockKey(pair) && await readQueue(this.#store, pair.key);
     return [
       element('h2', {}, this.#prefix ? code(printable(this.#prefix, 1000)) : 'All keys'),
-      this.#prefix !== directoryOf(this.#prefix) && first?.key !== this.#prefix
+      this.#prefix && first?.key !== this.#prefix
         && note(link({view: 'keys', key: this.#prefix}, 'Look for a deleted key with exactly this name')),
       queue && this.#prefix.startsWith(queue.prefix) && await renderQueue(this.#store, queue),
       element('h3', {}, 'Latest changes'),
