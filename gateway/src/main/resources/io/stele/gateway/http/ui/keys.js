@@ -107,8 +107,6 @@ export class KeysView {
     const queue = pair && isLockKey(pair) && await readQueue(this.#store, pair.key);
     return [
       element('h2', {}, this.#prefix ? code(printable(this.#prefix, 1000)) : 'All keys'),
-      this.#prefix && first?.key !== this.#prefix
-        && note(link({view: 'keys', key: this.#prefix}, 'Look for a deleted key with exactly this name')),
       queue && this.#prefix.startsWith(queue.prefix) && await renderQueue(this.#store, queue),
       element('h3', {}, 'Latest changes'),
       this.#changes.length === 0
@@ -116,6 +114,8 @@ export class KeysView {
         : element('div', {id: 'changes', className: 'grid rows'},
           table(['Seen at', 'Revision', 'Change', 'Key'], this.#changes.map(changeRow))),
       this.#hasGaps && note('The watch was interrupted or too busy, so this list may omit changes.'),
+      this.#prefix && first?.key !== this.#prefix
+        && note(link({view: 'keys', key: this.#prefix}, 'Look for a deleted key with exactly this name')),
     ];
   }
 }
