@@ -43,12 +43,16 @@ public final class Residency {
             cache.onHit();
             return true;
         }
-        if (!isCached(block, 1)) {
-            cache.reads().request(fetch, block, pages.usualBlocks(block, treeId));
+        int usual = pages.usualBlocks(block, treeId);
+        int known = usual > 1 && !cache.reads().isRequested(block) && file.isCached(block, usual) ? usual : 1;
+        if (known > 1) { // one system call for most pages
+            cache.onHit();
+        } else if (!isCached(block, 1)) {
+            cache.reads().request(fetch, block, usual);
             return false;
         }
         int count = pages.pageBytes(block) / pages.blockBytes();
-        boolean isCached = count == 1 || fetchBlocks(block + 1, count - 1);
+        boolean isCached = count <= known || fetchBlocks(block + known, count - known);
         if (isCached) {
             cache.onCached(block);
         }
