@@ -86,7 +86,12 @@ public final class WarmUpPolicy {
         if (raft.leaderId() == 0 || haveOthersQuorum()) {
             dispensableNs = nowNs;
         }
-        return nowNs - dispensableNs >= CONNECT_NS ? "the other members have no quorum without this one" : null;
+        if (nowNs - dispensableNs < CONNECT_NS) {
+            return null;
+        }
+        return raft.membership().isEmpty()
+                ? "this member is still waiting for the leader's state"
+                : "the other members have no quorum without this one";
     }
 
     private boolean haveOthersQuorum() {
