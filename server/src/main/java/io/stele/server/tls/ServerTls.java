@@ -27,7 +27,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerTls implements ReloadListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
-    private static final long RELOAD_INTERVAL_SECONDS = 1;
+    private static final long REVOCATION_INTERVAL_SECONDS = 1;
+
+    /** Each handshake reloads the files, so this only keeps the log and the metrics current. */
+    private static final long RELOAD_INTERVAL_SECONDS = 5;
+
     private static final long EXPIRY_INTERVAL_SECONDS = TimeUnit.HOURS.toSeconds(12);
     private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
@@ -50,6 +54,7 @@ public final class ServerTls implements ReloadListener, AutoCloseable {
         if (!tls.contexts.isEmpty()) {
             tls.warnOfExpiry();
             tls.timer = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("stele-tls-reload", true));
+            tls.repeat(REVOCATION_INTERVAL_SECONDS, () -> tls.contexts.forEach(TlsContext::reloadRevocations));
             tls.repeat(RELOAD_INTERVAL_SECONDS, () -> tls.contexts.forEach(TlsContext::reload));
             tls.repeat(EXPIRY_INTERVAL_SECONDS, () -> tls.generated.forEach(SelfSignedCertificate::renewIfNeeded));
             tls.repeat(EXPIRY_INTERVAL_SECONDS, tls::warnOfExpiry);

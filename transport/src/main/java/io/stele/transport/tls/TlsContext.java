@@ -178,6 +178,11 @@ public final class TlsContext {
         if (isChanged) {
             contexts = newContexts();
         }
+        reloadRevocations();
+    }
+
+    /** Reloads only the revocation lists, which also concern open connections. */
+    public synchronized void reloadRevocations() {
         if (revocations.reload()) {
             revocationListeners.forEach(Runnable::run);
         }
