@@ -48,6 +48,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>A leader change does not end the wait at once. After a leadership transfer the former leader still answers what it
  * has proposed, and returns the rest ({@link ReturnedRequests}), which is then sent to its successor. The client is
  * told that the outcome is unknown only if the former leader has stopped, or has been silent for an election timeout.
+ * After a transfer, a write also gets {@link #RETURN_NS_MAX} from when it was sent, since a busy member answers late.
  * A request that is safe to repeat is sent to the next leader instead.
  */
 final class ForwardedRequests {
@@ -83,6 +84,9 @@ final class ForwardedRequests {
         private long leaderContactNs;
 
         private boolean hasLeaderStopped;
+
+        /** Whether its leader was still heard when the next term began. */
+        private boolean wasHandedOver;
 
         /** Keeps what the outline of a long reply would need. */
         private HistoryHold history;
@@ -236,10 +240,11 @@ final class ForwardedRequests {
 
     private void followLeader(long nowNs) {
         if (raft.leaderId() != seenLeaderId || raft.term() != seenTerm) {
-
             for (Waiting request : inOrder) {
                 if (request.leaderId == seenLeaderId && request.term == seenTerm) {
                     request.leaderContactNs = leaderContactNs;
+                    request.wasHandedOver =
+                            raft.term() != seenTerm && nowNs - leaderContactNs < replyTimeoutNs(request) / 2;
                 }
             }
             seenLeaderId = raft.leaderId();
@@ -250,9 +255,16 @@ final class ForwardedRequests {
     }
 
     private boolean isLeaderGone(Waiting request, long nowNs) {
-        long timeoutNs = raft.replyTimeoutTicks(request.leaderId) * config.tickNs();
+        long timeoutNs = replyTimeoutNs(request);
         long silenceNsMax = request.term == raft.term() ? Math.max(timeoutNs, RETURN_NS_MAX) : timeoutNs;
-        return request.hasLeaderStopped || nowNs - request.leaderContactNs >= silenceNsMax;
+        long sentNs = request.deadlineNs - Envelope.TIMEOUT_NS;
+        boolean mayStillAnswer =
+                request.wasHandedOver && !isRepeatable(request.envelope) && nowNs - sentNs < RETURN_NS_MAX;
+        return request.hasLeaderStopped || (!mayStillAnswer && nowNs - request.leaderContactNs >= silenceNsMax);
+    }
+
+    private long replyTimeoutNs(Waiting request) {
+        return raft.replyTimeoutTicks(request.leaderId) * config.tickNs();
     }
 
     /** These are the requests that need the leader but not the log. */

@@ -75,12 +75,56 @@ final class ForwardedRequestsTest {
             Member follower = cluster.follower();
             assertEquals("ok", follower.putNow("key", "1"));
             long before = leader.machine().revision();
-            outage.receiver = follower.node.raft().memberId();
+            outage.receiver = follower.id();
             follower.put(1, "key", "2");
             cluster.until("the put is applied", () -> leader.machine().revision() > before);
             outage.receiver = 0;
             assertEquals("ok", follower.answer());
             assertEquals(before + 1, leader.machine().revision());
+        }
+    }
+
+    @Test
+    void shouldWaitForTheLateReplyOfALeaderThatHasHandedOver() {
+        SlowRoute slow = new SlowRoute();
+        try (SimCluster cluster = new SimCluster(3, slow)) {
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            assertEquals("ok", follower.putNow("key", "1"));
+            slow.sender = leader.id();
+            slow.receiver = follower.id();
+            follower.put(1, "key", "2");
+            assertEquals(
+                    "ok", leader.moveLeader(cluster.beside(leader, follower).id()));
+            assertEquals("ok", follower.answer());
+        }
+    }
+
+    @Test
+    void shouldNotWaitForALeaderThatWasReplacedForItsSilence() {
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            assertEquals("ok", follower.putNow("key", "1"));
+            long beforeNs = cluster.nowNs;
+            leader.pausedUntilNs = beforeNs + Envelope.TIMEOUT_NS;
+            assertEquals(
+                    "etcdserver: request timed out, possibly due to previous leader failure",
+                    follower.putNow("key", "2"));
+            assertTrue(cluster.nowNs - beforeNs < SlowRoute.DELAY_NS);
+        }
+    }
+
+    /** Entries and replies from one member to another take several election timeouts. */
+    private static final class SlowRoute implements SimPeerFaults {
+        private static final long DELAY_NS = 750_000_000L;
+
+        private long sender;
+        private long receiver;
+
+        @Override
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
+            return from == sender && to == receiver && streamKind == StreamKind.BULK ? DELAY_NS : 0;
         }
     }
 
