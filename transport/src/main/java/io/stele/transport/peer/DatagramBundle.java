@@ -5,14 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Collects the packets that are due to one peer in one datagram. Used by the driver's thread only.
  *
  * <p>Every 100 ms, Aeron repeats the heartbeat of each idle stream and the status message of each incoming one. Such a
- * repeat only keeps the stream alive, so it waits for a datagram that leaves anyway. A status message that opens only a
- * small part of the window counts as a repeat, because its sender has the rest to fill. Other news never waits.
+ * repeat only keeps the stream alive, so it waits for a datagram that leaves anyway. A packet with news never waits.
  */
 final class DatagramBundle {
     /** Longer than the interval of Raft's heartbeats, and shorter than that of the repeats. */
@@ -20,9 +18,6 @@ final class DatagramBundle {
 
     /** A later repeat does not wait: the driver is running too rarely, and the stream is close to its timeout. */
     static final long REPEAT_INTERVAL_NS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
-
-    /** Aeron reports each quarter of the window unasked, and those reports must not wait. */
-    private static final int WINDOW_PARTS = 8;
 
     /** Sends a datagram's payload; false if it is to be offered again. */
     @FunctionalInterface
@@ -36,9 +31,6 @@ final class DatagramBundle {
 
     /** For each stream kind, a heartbeat and a status message. */
     private final Latest[] latest = new Latest[2 * StreamKind.values().length];
-
-    private final StatusMessageFlyweight status = new StatusMessageFlyweight(new UnsafeBuffer(scratch));
-    private final StatusMessageFlyweight lastStatus = new StatusMessageFlyweight();
 
     private int length;
 
@@ -61,14 +53,10 @@ final class DatagramBundle {
     /** Takes a heartbeat or a status message if it is a repeat that can wait. Otherwise the caller must send it. */
     boolean defer(StreamKind streamKind, DirectBuffer packet, long nowNs) {
         int packetLength = packet.capacity();
-        boolean isHeartbeat = AeronFrames.isHeartbeat(packet);
-        Latest slot = latest[2 * streamKind.code() + (isHeartbeat ? 0 : 1)];
+        Latest slot = latest[2 * streamKind.code() + (AeronFrames.isHeartbeat(packet) ? 0 : 1)];
         packet.getBytes(0, scratch, 0, packetLength);
         boolean isRepeat = nowNs - slot.seenNs < REPEAT_INTERVAL_NS_MAX
-                && packetLength == slot.length
-                && (isHeartbeat
-                        ? Arrays.equals(scratch, 0, packetLength, slot.bytes, 0, packetLength)
-                        : opensLittle(slot));
+                && Arrays.equals(scratch, 0, packetLength, slot.bytes, 0, slot.length);
         if (!slot.isWaiting) {
             slot.deadlineNs = nowNs + WAIT_NS_MAX;
         }
@@ -77,15 +65,6 @@ final class DatagramBundle {
         slot.seenNs = nowNs;
         slot.isWaiting = isRepeat;
         return isRepeat;
-    }
-
-    private boolean opensLittle(Latest slot) {
-        lastStatus.wrap(slot.bytes);
-        return status.sessionId() == lastStatus.sessionId()
-                && status.receiverWindowLength() == lastStatus.receiverWindowLength()
-                && status.consumptionTermId() == lastStatus.consumptionTermId()
-                && status.consumptionTermOffset() - lastStatus.consumptionTermOffset()
-                        <= status.receiverWindowLength() / WINDOW_PARTS;
     }
 
     /** Sends the added packets, and the repeats that fit in or have waited long enough. */

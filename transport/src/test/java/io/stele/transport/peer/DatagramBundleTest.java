@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.aeron.protocol.StatusMessageFlyweight;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,18 +79,6 @@ class DatagramBundleTest {
         status.putInt(20, 4096);
         assertFalse(bundle.defer(StreamKind.BULK, status, 1));
         assertFalse(bundle.defer(StreamKind.BULK, heartbeat, DatagramBundle.REPEAT_INTERVAL_NS_MAX));
-    }
-
-    @Test
-    void shouldDeferAStatusOnlyWhileItOpensLittleOfTheSameWindow() {
-        StatusMessageFlyweight fields = new StatusMessageFlyweight(status).receiverWindowLength(8192);
-        repeatAll();
-
-        assertTrue(bundle.defer(StreamKind.BULK, fields.consumptionTermOffset(1024), 1));
-        assertFalse(bundle.defer(StreamKind.BULK, fields.consumptionTermOffset(2080), 2));
-        assertFalse(bundle.defer(StreamKind.BULK, fields.consumptionTermId(1).consumptionTermOffset(0), 3));
-        assertFalse(bundle.defer(StreamKind.BULK, fields.sessionId(1), 4));
-        assertFalse(bundle.defer(StreamKind.BULK, fields.receiverWindowLength(16_384), 5));
     }
 
     private void repeatAll() {
