@@ -290,6 +290,7 @@ final class LeaderRole {
             assert log.term(agreed) == raft.term() : "entry " + agreed + " of an earlier term is committed by count";
             raft.commitTo(agreed);
             window.commitTo(agreed);
+            appendedTicks = raft.ticks(); // the commit index leaves in an append
             replicator.wake();
             leaveJointIfDue();
         }

@@ -1,6 +1,7 @@
 package io.stele.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
@@ -26,6 +27,31 @@ final class HeartbeatTest {
     @Test
     void shouldSendEveryHeartbeatWhileAFollowerAcknowledgesNothing() {
         assertEquals(TICKS / INTERVAL_TICKS, countHeartbeats(100, true), 1);
+    }
+
+    @Test
+    void shouldCountTheIntervalFromTheAppendThatCarriesTheCommitIndex() {
+        timed.awaitLeader(5000);
+        timed.run(500);
+        TestMember leader = cluster.leader();
+        if (!tickSendsHeartbeat(leader)) {
+            assertTrue(tickSendsHeartbeat(leader));
+        }
+        leader.propose("x");
+        cluster.work(leader);
+
+        assertFalse(tickSendsHeartbeat(leader)); // the entry commits after this tick
+        assertFalse(tickSendsHeartbeat(leader));
+        assertTrue(tickSendsHeartbeat(leader));
+    }
+
+    private boolean tickSendsHeartbeat(TestMember leader) {
+        leader.raft().tick();
+        cluster.work(leader);
+        boolean isSent =
+                cluster.inFlight().stream().anyMatch(packet -> packet.message().type() == MessageType.HEARTBEAT);
+        cluster.settle();
+        return isSent;
     }
 
     private int countHeartbeats(int writePercent, boolean isFollowerDown) {
