@@ -8,7 +8,7 @@ import org.agrona.concurrent.NanoClock;
  */
 final class PauseDetector {
     /** Reading the CPU time is a system call, so it is done at most this often in the time of one pause. */
-    private static final int SAMPLES_PER_PAUSE = 4;
+    private static final int SAMPLES_PER_PAUSE = 8;
 
     private final NanoClock cpuClock;
     private final long pauseNs;
