@@ -1,6 +1,9 @@
 package io.stele.server.platform;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -47,6 +50,7 @@ public final class ThreadScheduling {
 
     private static final long SYS_SCHED_GETATTR = SYS_SCHED_SETATTR + 1;
 
+    private static final int STATISTICS_LENGTH_MAX = 128;
     private static final Path THREADS = Path.of("/proc/self/task");
     private static final Path OWN_THREAD = Path.of("/proc/thread-self");
 
@@ -96,13 +100,22 @@ public final class ThreadScheduling {
         long sumNs = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
             for (Path thread : threads) {
-                String[] fields = Files.readString(thread.resolve("schedstat")).split(" ", -1);
+                String[] fields = readOnce(thread.resolve("schedstat")).split(" ", -1);
                 sumNs += fields.length > 2 ? Long.parseLong(fields[1]) : 0;
             }
         } catch (IOException | DirectoryIteratorException e) {
             LOG.debug("cannot read the scheduler's statistics; a thread may have ended: {}", e.toString());
         }
         return sumNs;
+    }
+
+    /** {@code Files.readString} makes several more system calls for a file that reports no size. */
+    private static String readOnce(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            ByteBuffer bytes = ByteBuffer.allocate(STATISTICS_LENGTH_MAX);
+            channel.read(bytes);
+            return new String(bytes.array(), 0, bytes.position(), StandardCharsets.ISO_8859_1);
+        }
     }
 
     static List<Integer> compilerThreads() throws IOException {
