@@ -169,7 +169,7 @@ public final class UpgradeCheck {
         }
         member.start(build);
         member.awaitReady();
-        await(member.name + " to install a snapshot", () -> !pageFile.equals(member.pageFileIdentity()));
+        await(member.name + " to install a snapshot", () -> member.hasReplacedPageFile(pageFile));
         check(leader.isLeader(), "the leader changed, so the snapshot may have come from the wrong build");
     }
 

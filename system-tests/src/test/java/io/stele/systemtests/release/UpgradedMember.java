@@ -6,6 +6,7 @@ import io.stele.client.SteleClient;
 import io.stele.perf.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -85,6 +86,14 @@ final class UpgradedMember {
     Object pageFileIdentity() throws IOException {
         return Files.readAttributes(directory.resolve("pages"), BasicFileAttributes.class)
                 .fileKey();
+    }
+
+    boolean hasReplacedPageFile(Object identity) throws IOException {
+        try {
+            return !identity.equals(pageFileIdentity());
+        } catch (NoSuchFileException e) {
+            return false; // the old file has been set aside, and the new one is not in place yet
+        }
     }
 
     /** A checksum of each file except the lock file, which holds the process id. */
