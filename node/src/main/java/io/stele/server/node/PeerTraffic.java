@@ -84,6 +84,7 @@ final class PeerTraffic implements PeerHandler {
     private long leaderCommit = Long.MAX_VALUE;
     private boolean isDuplicate;
     private boolean hasBeenActive;
+    private boolean areRepliesFirst;
 
     PeerTraffic(
             RaftSender sender,
@@ -124,9 +125,22 @@ final class PeerTraffic implements PeerHandler {
         boolean defersAppends = awaitsSegment() && nowNs - hadSegmentNs < DEFERRAL_NS_MAX;
         int limit = receiver.isReceiving() ? SNAPSHOT_FRAMES_PER_CYCLE : FRAMES_PER_CYCLE;
         int workCount = defersAppends ? peers.pollUrgent(this, limit) : peers.poll(this, limit);
-        int sentCount = sender.doWork() + snapshots.doWork(nowNs) + receiver.doWork(nowNs);
+        int sentCount = sendWaiting(nowNs) + receiver.doWork(nowNs);
         hasBeenActive |= sentCount > 0;
         return workCount + sentCount;
+    }
+
+    /**
+     * Entries and snapshots share a stream with the replies to forwarded requests, and can fill it for as long as its
+     * follower is behind. So the two take turns in being first at the room that a poll has opened.
+     */
+    private int sendWaiting(long nowNs) {
+        int replyCount = areRepliesFirst ? pipeline.retryReplies() : 0;
+        int replicationCount = sender.doWork() + snapshots.doWork(nowNs);
+        if (replyCount + replicationCount > 0) {
+            areRepliesFirst = replicationCount > 0;
+        }
+        return replyCount + replicationCount;
     }
 
     /** Whether requests, entries or snapshots have moved since the last call. */

@@ -349,6 +349,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 + responder.retry();
     }
 
+    /** Sends the replies that their connections had no room for. */
+    public int retryReplies() {
+        return responder.retry();
+    }
+
     /** Serves deferred reads, and slices of long reads and of unsynced watchers. */
     public int continueReads(boolean isNodeBusy, long nowNs) {
         int workCount = handlers.doWork(nowNs);

@@ -128,6 +128,50 @@ final class ForwardedRequestsTest {
         }
     }
 
+    @Test
+    void shouldShareAFullStreamBetweenRepliesAndEntries() {
+        for (long seed = 0; seed < 5; seed++) {
+            Random random = new Random(seed);
+            NarrowStream stream = new NarrowStream();
+            try (SimCluster cluster = new SimCluster(3, stream)) {
+                Member leader = cluster.leader();
+                Member follower = cluster.follower();
+                assertEquals("ok", follower.putNow("key", "0"));
+                stream.receiver = follower.id();
+                long before = follower.machine().revision();
+                int replyCount = 0;
+                for (int turn = 0; turn < 40; turn++) {
+                    for (int i = 2 + random.nextInt(3); i > 0; i--) {
+                        follower.put(10 * turn + i, "key", "forwarded");
+                        assertEquals("ok", leader.putNow("key", "local"));
+                    }
+                    stream.frameCount = 1;
+                    cluster.rounds(1 + random.nextInt(3));
+                    replyCount += "ok".equals(follower.receive()) ? 1 : 0;
+                }
+                assertTrue(replyCount >= 15, replyCount + " replies, seed " + seed);
+                assertTrue(follower.machine().revision() >= before + 5, "entries were held back, seed " + seed);
+            }
+        }
+    }
+
+    /** The bulk stream to one member takes only so many more frames. */
+    private static final class NarrowStream implements SimPeerFaults {
+        private long receiver;
+        private int frameCount;
+
+        @Override
+        public boolean isBackPressured(long from, long to, StreamKind streamKind) {
+            return to == receiver && streamKind == StreamKind.BULK && frameCount == 0;
+        }
+
+        @Override
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
+            frameCount -= to == receiver && streamKind == StreamKind.BULK ? 1 : 0;
+            return 0;
+        }
+    }
+
     /** The streams to one member are disconnected. */
     private static final class Outage implements SimPeerFaults {
         private long receiver;
