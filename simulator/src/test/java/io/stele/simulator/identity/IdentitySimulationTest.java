@@ -1,12 +1,14 @@
 package io.stele.simulator.identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.simulator.Violation;
 import io.stele.simulator.identity.IdentitySimulation.Releases;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -37,10 +39,20 @@ final class IdentitySimulationTest {
     @Test
     void shouldFindTheLossWithoutOrigins() {
         Releases releases = new Releases(WITHOUT_ORIGINS, WITHOUT_ORIGINS);
-        LongStream seeds = LongStream.range(FIRST, FIRST + SEARCHED_SEEDS_MAX);
-        Violation found =
-                assertThrows(Violation.class, () -> seeds.forEach(seed -> IdentitySimulation.run(seed, releases)));
-        assertEquals("last copy", found.check(), found.getMessage());
+        // Without origins, members mix the logs of two clusters. In some seeds that fails an assertion of Raft's
+        // before a write is lost, so the search goes on.
+        List<String> stopped = new ArrayList<>();
+        for (long seed = FIRST; seed < FIRST + SEARCHED_SEEDS_MAX; seed++) {
+            try {
+                IdentitySimulation.run(seed, releases);
+            } catch (Violation violation) {
+                assertEquals("last copy", violation.check(), violation.getMessage());
+                return;
+            } catch (AssertionError stop) {
+                stopped.add("seed " + seed + ": " + stop.getMessage());
+            }
+        }
+        fail("no seed loses a write; an assertion stopped these: " + stopped);
     }
 
     /** How many seeds end with a second cluster beside the first. */
