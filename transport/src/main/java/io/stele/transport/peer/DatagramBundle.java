@@ -11,6 +11,9 @@ import org.agrona.DirectBuffer;
  *
  * <p>Every 100 ms, Aeron repeats the heartbeat of each idle stream and the status message of each incoming one. Such a
  * repeat only keeps the stream alive, so it waits for a datagram that leaves anyway. A packet with news never waits.
+ *
+ * <p>A follower learns that its leader's process has ended when a datagram is refused. So after news, the wait counts
+ * from that news, and a repeat leaves soon after the two members have stopped talking.
  */
 final class DatagramBundle {
     /** Longer than the interval of Raft's heartbeats, and shorter than that of the repeats. */
@@ -33,6 +36,11 @@ final class DatagramBundle {
     private final Latest[] latest = new Latest[2 * StreamKind.values().length];
 
     private int length;
+
+    /** Whether the last datagram had more than repeats, and when it left. */
+    private boolean hasSentNews;
+
+    private long newsNs;
 
     DatagramBundle(int payloadLengthMax, Outlet outlet) {
         this.outlet = outlet;
@@ -58,7 +66,7 @@ final class DatagramBundle {
         boolean isRepeat = nowNs - slot.seenNs < REPEAT_INTERVAL_NS_MAX
                 && Arrays.equals(scratch, 0, packetLength, slot.bytes, 0, slot.length);
         if (!slot.isWaiting) {
-            slot.deadlineNs = nowNs + WAIT_NS_MAX;
+            slot.deferredNs = nowNs;
         }
         System.arraycopy(scratch, 0, slot.bytes, 0, packetLength);
         slot.length = packetLength;
@@ -69,12 +77,22 @@ final class DatagramBundle {
 
     /** Sends the added packets, and the repeats that fit in or have waited long enough. */
     void flush(long nowNs) {
-        boolean isTaken = length == 0 || send();
+        boolean isTaken = true;
+        if (length > 0) {
+            hasSentNews = true;
+            newsNs = nowNs;
+            isTaken = send();
+        }
         for (int i = 0; isTaken && i < latest.length; i++) {
-            if (latest[i].isWaiting && nowNs - latest[i].deadlineNs >= 0) {
+            if (latest[i].isWaiting && isDue(latest[i], nowNs)) {
+                hasSentNews = false;
                 isTaken = send();
             }
         }
+    }
+
+    private boolean isDue(Latest slot, long nowNs) {
+        return nowNs - slot.deferredNs >= WAIT_NS_MAX || (hasSentNews && nowNs - newsNs >= WAIT_NS_MAX);
     }
 
     private boolean send() {
@@ -95,7 +113,7 @@ final class DatagramBundle {
         private final byte[] bytes = new byte[StatusMessageFlyweight.HEADER_LENGTH];
         private int length;
         private long seenNs;
-        private long deadlineNs;
+        private long deferredNs;
         private boolean isWaiting;
     }
 }

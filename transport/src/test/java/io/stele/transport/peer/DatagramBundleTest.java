@@ -73,6 +73,26 @@ class DatagramBundleTest {
         assertEquals(List.of(MTU, MTU, 2 * (32 + 36)), lengths);
     }
 
+    /** The follower's fast election waits for the refusal of this datagram. */
+    @Test
+    void shouldCountTheWaitOfARepeatFromTheLastNews() {
+        long waitNs = DatagramBundle.WAIT_NS_MAX;
+        assertFalse(bundle.defer(StreamKind.BULK, heartbeat, 0));
+        bundle.add(packet(64));
+        bundle.flush(0);
+        assertTrue(bundle.defer(StreamKind.BULK, heartbeat, waitNs - 1));
+        bundle.flush(waitNs - 1);
+        assertEquals(List.of(64), lengths);
+        bundle.flush(waitNs);
+        assertEquals(List.of(64, 32), lengths);
+
+        assertTrue(bundle.defer(StreamKind.BULK, heartbeat, 2 * waitNs));
+        bundle.flush(3 * waitNs - 1);
+        assertEquals(List.of(64, 32), lengths, "between idle members, a repeat waits for the other repeats");
+        bundle.flush(3 * waitNs);
+        assertEquals(List.of(64, 32, 32), lengths);
+    }
+
     @Test
     void shouldDeferNeitherNewsNorALateRepeat() {
         repeatAll();
