@@ -202,6 +202,7 @@ final class DatagramLayer {
         }
 
         void begin() {
+            state.onWatchBegun();
             end = thread == null
                     ? context.sockets.watch(socket, state::onArrival)
                     : thread.watch(socket, state::onReadable);

@@ -48,6 +48,11 @@ final class SocketReads {
             isEmpty = false;
         }
 
+        /** The new watch may fail, so the socket counts as unwatched until it reports a packet. */
+        void onWatchBegun() {
+            wasNotified = false;
+        }
+
         void onArrival() {
             isEmpty = false;
             wasNotified = true;

@@ -41,6 +41,19 @@ class SocketReadsTest {
     }
 
     @Test
+    void shouldPollASocketUntilItsNewWatchHasReported() {
+        first.onArrival();
+        first.onRead(true);
+        first.onWatchBegun();
+        reads.beginRun(reads.takePeriodicScope(true));
+        assertTrue(first.mayRead());
+        first.onArrival();
+        first.onRead(true);
+        reads.beginRun(reads.takePeriodicScope(true));
+        assertFalse(first.mayRead());
+    }
+
+    @Test
     void shouldReadOnceForEachReportAfterASleep() {
         first.onArrival();
         reads.beginRun(SocketReads.Scope.NOTIFIED_ONCE);
