@@ -236,7 +236,9 @@ public final class PeerConnections implements ClientLink {
 
     @Override
     public void close(long connectionId, int reasonCode, String reason) {
-        if (!isPeer(connectionId)) {
+        if (isPeer(connectionId)) {
+            sentPieces.remove(connectionId);
+        } else {
             clients.close(connectionId, reasonCode, reason);
         }
     }

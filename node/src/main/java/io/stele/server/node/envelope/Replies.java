@@ -1,6 +1,7 @@
 package io.stele.server.node.envelope;
 
 import io.stele.transport.LongBuffer;
+import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.GoodbyeReason;
@@ -16,6 +17,9 @@ import org.agrona.collections.Long2ObjectHashMap;
  * {@link #WAITING_BYTES_MAX} pile up is closed; when more than {@link #ALL_WAITING_BYTES_MAX} wait for all of them, the
  * one with the most is closed, which bounds memory and keeps serving the clients that read. Long replies never wait
  * here: they check {@link #hasCapacity} before reading their next slice.
+ *
+ * <p>Each forwarded request has a connection of its own, which ends with the last frame of its reply. All of them
+ * together count as one reader, so that a member that has stopped does not cost a client its connection.
  */
 public final class Replies {
 
@@ -47,6 +51,7 @@ public final class Replies {
             queue = new Waiting();
             waiting.put(connectionId, queue);
         }
+        queue.hasEnded = PeerConnections.isPeer(connectionId) && !ReplySplitter.isPartial(buffer, offset);
         if (queue.isClosed) {
             return;
         }
@@ -63,16 +68,33 @@ public final class Replies {
     private void closeLargest() {
         long largestId = 0;
         Waiting largest = null;
+        long forwardedBytes = 0;
         var entries = waiting.entrySet().iterator();
         while (entries.hasNext()) {
             entries.next();
             Waiting queue = entries.getValue();
-            if (largest == null || queue.bytes > largest.bytes) {
+            if (PeerConnections.isPeer(entries.getLongKey())) {
+                forwardedBytes += queue.bytes;
+            } else if (largest == null || queue.bytes > largest.bytes) {
                 largest = queue;
                 largestId = entries.getLongKey();
             }
         }
-        close(largestId, largest);
+        if (largest != null && largest.bytes >= forwardedBytes) {
+            close(largestId, largest);
+        } else {
+            closeForwarded();
+        }
+    }
+
+    private void closeForwarded() {
+        var entries = waiting.entrySet().iterator();
+        while (entries.hasNext()) {
+            entries.next();
+            if (PeerConnections.isPeer(entries.getLongKey())) {
+                close(entries.getLongKey(), entries.getValue());
+            }
+        }
     }
 
     /** Closes a slow client's connection, and discards further replies until the link reports the disconnect. */
@@ -129,7 +151,7 @@ public final class Replies {
                 waitingBytes -= counted(frame.capacity());
                 workCount++;
             }
-            if (queue.frames.isEmpty() && !queue.isClosed) {
+            if (queue.frames.isEmpty() && (!queue.isClosed || queue.hasEnded)) {
                 entries.remove();
             }
         }
@@ -160,6 +182,9 @@ public final class Replies {
         private final ArrayDeque<DirectBuffer> frames = new ArrayDeque<>();
         private long bytes;
         private boolean isClosed;
+
+        /** No further frame follows, and the link will report no disconnect. */
+        private boolean hasEnded;
 
         void add(DirectBuffer buffer, int offset, int length) {
             frames.add(LongBuffer.copyOf(buffer, offset, length));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
@@ -115,6 +116,40 @@ final class RepliesTest {
         assertEquals(0, replies.waitingBytes(), "nothing is kept for a connection that is being closed");
         assertEquals(List.of(1L), link.closed);
         replies.onDisconnected(1);
+        assertEquals(0, replies.waitingCount());
+    }
+
+    @Test
+    void shouldDropTheRepliesForAStoppedMemberBeforeThoseOfAClient() {
+        link.slow.add(1);
+        replies.send(1, frame, 0, 2 * MIB);
+        for (long request = 1; request <= 200; request++) {
+            link.slow.add(Long.MIN_VALUE | request);
+            replies.send(Long.MIN_VALUE | request, frame, 0, MIB / 2);
+            assertTrue(replies.waitingBytes() <= Replies.ALL_WAITING_BYTES_MAX);
+        }
+        assertFalse(link.closed.contains(1L));
+        link.slow.clear();
+        replies.retry();
+        assertEquals(0, replies.waitingCount());
+    }
+
+    @Test
+    void shouldDiscardTheRestOfAForwardedReplyThatHasLostFrames() {
+        long forwarded = Long.MIN_VALUE | 1;
+        UnsafeBuffer partial = new UnsafeBuffer(new byte[MIB]);
+        partial.setMemory(0, MIB, (byte) -1);
+        assertTrue(ReplySplitter.isPartial(partial, 0));
+        link.slow.add(forwarded);
+        while (link.closed.isEmpty()) {
+            replies.send(forwarded, partial, 0, MIB);
+        }
+        link.slow.clear();
+        replies.retry();
+        replies.send(forwarded, partial, 0, MIB);
+        replies.send(forwarded, frame, 0, MIB);
+        replies.retry();
+        assertEquals(0, link.sent);
         assertEquals(0, replies.waitingCount());
     }
 
