@@ -61,6 +61,7 @@ public final class CorruptionCheck {
     private final DigestHistory digests;
     private final Peers peers;
     private final long intervalNs;
+    private final DigestPace pace;
     private DigestRound round = new DigestRound();
     /** The last round in which members differed and no majority agreed; null once that is over. */
     private DigestRound dispute;
@@ -78,10 +79,6 @@ public final class CorruptionCheck {
     private long askedNs;
     private long agreedIndex = NEVER;
     private boolean agreedByAll;
-    private long seenIndex = NEVER;
-
-    /** The last time at which every applied entry was covered by a round. */
-    private long coveredNs;
 
     private long requestedIndex = NEVER;
     private long requestedTerm;
@@ -110,7 +107,7 @@ public final class CorruptionCheck {
         this.peers = peers;
         this.intervalNs = intervalNs;
         beganNs = nowNs;
-        coveredNs = nowNs;
+        pace = new DigestPace(intervalNs, nowNs);
     }
 
     public int doWork(long nowNs) {
@@ -132,10 +129,7 @@ public final class CorruptionCheck {
     // The leader
 
     private int ask(long nowNs) {
-        coveredNs = seenIndex == round.logIndex() ? nowNs : coveredNs;
-        boolean hasJustApplied = seenIndex != state.machine().appliedIndex();
-        seenIndex = state.machine().appliedIndex();
-        boolean awaitsCommit = !hasJustApplied && seenIndex != round.logIndex() && nowNs - coveredNs < intervalNs;
+        pace.onCycle(state.machine().appliedIndex(), round.logIndex(), nowNs);
         Membership membership = raft.membership();
         if (!membership.contains(raft.memberId())) {
             round.close(); // removed, but leading until the transfer ends
@@ -147,7 +141,7 @@ public final class CorruptionCheck {
         if (round.isOpen()) {
             return resume(nowNs);
         }
-        if (nowNs - beganNs < intervalNs || awaitsCommit || !isDue(nowNs)) {
+        if (!pace.mayBegin(nowNs) || !isDue(nowNs)) {
             return 0;
         }
         if (membership.isSoleVoter(raft.memberId()) && membership.learners().length == 0) {
@@ -155,6 +149,7 @@ public final class CorruptionCheck {
             return 0;
         }
         beganNs = nowNs;
+        pace.onBegun(nowNs);
         long logIndex = state.machine().appliedIndex();
         round.open(membership, raft.term(), logIndex);
         round.answer(
