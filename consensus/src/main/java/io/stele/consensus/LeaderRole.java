@@ -189,9 +189,12 @@ final class LeaderRole {
         return true;
     }
 
-    /** A heartbeat that was put off leaves one interval after the last append, unless its batch has another. */
-    private boolean isHeartbeatOverdue() {
-        return heartbeatElapsed >= config.heartbeatTicks() && raft.ticks() - appendedTicks >= config.heartbeatTicks();
+    /** See {@link Raft#onAppendsPaused}. */
+    void onAppendsPaused() {
+        appendedTicks = raft.ticks() - config.heartbeatTicks() - 1;
+        if (heartbeatElapsed >= config.heartbeatTicks()) {
+            broadcastHeartbeat();
+        }
     }
 
     private boolean quorumIsAlive() {
@@ -379,7 +382,7 @@ final class LeaderRole {
     // Outgoing messages
 
     boolean wantsFlush() {
-        return replicator.isAwake() || mayBeginRound() || isHeartbeatOverdue();
+        return replicator.isAwake() || mayBeginRound();
     }
 
     /** Limits the rounds in flight, so that reads arriving meanwhile share the next one. */
@@ -388,7 +391,7 @@ final class LeaderRole {
     }
 
     void flush() {
-        if (mayBeginRound() || isHeartbeatOverdue()) {
+        if (mayBeginRound()) {
             broadcastHeartbeat();
         }
         replicator.flush();

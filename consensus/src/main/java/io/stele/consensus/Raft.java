@@ -89,6 +89,17 @@ public final class Raft implements Leadership, Proposer {
         state.tick();
     }
 
+    /**
+     * A heartbeat interval has passed since the last append, so a heartbeat that it has put off leaves now. Ticks are
+     * too coarse for that: without this call, the heartbeat is up to one tick late.
+     */
+    public void onAppendsPaused() {
+        assert !readyTaken;
+        if (isLeader()) {
+            leader.onAppendsPaused();
+        }
+    }
+
     /** Processes a message. Throws, leaving the core unchanged, on one that no correct member sends. */
     public void step(Message message) {
         assert !readyTaken;

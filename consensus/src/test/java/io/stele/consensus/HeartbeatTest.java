@@ -42,11 +42,17 @@ final class HeartbeatTest {
 
         assertFalse(tickSendsHeartbeat(leader)); // the entry commits after this tick
         assertFalse(tickSendsHeartbeat(leader));
-        assertTrue(tickSendsHeartbeat(leader));
+        assertFalse(tickSendsHeartbeat(leader)); // the second tick can come after little more than half an interval
+        leader.raft().onAppendsPaused();
+        assertTrue(sendsHeartbeat(leader));
     }
 
     private boolean tickSendsHeartbeat(TestMember leader) {
         leader.raft().tick();
+        return sendsHeartbeat(leader);
+    }
+
+    private boolean sendsHeartbeat(TestMember leader) {
         cluster.work(leader);
         boolean isSent =
                 cluster.inFlight().stream().anyMatch(packet -> packet.message().type() == MessageType.HEARTBEAT);
@@ -64,12 +70,16 @@ final class HeartbeatTest {
         }
         Random random = new Random(writePercent);
         int count = 0;
+        int appendTick = 0;
         int contactTick = 0;
         int heartbeatTick = 0;
         for (int tick = 1; tick <= TICKS; tick++) {
             leader.raft().tick();
             if (random.nextInt(100) < writePercent) {
                 leader.propose("x");
+                appendTick = tick;
+            } else if (tick - appendTick == INTERVAL_TICKS) {
+                leader.raft().onAppendsPaused();
             }
             cluster.work(leader);
             for (Packet packet : cluster.inFlight()) {

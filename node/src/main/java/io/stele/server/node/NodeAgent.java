@@ -209,7 +209,7 @@ public final class NodeAgent implements Agent {
     }
 
     private int replicate(long nowNs) {
-        int workCount = handshake.doWork(nowNs) + health.doWork(nowNs) + tick(ticks.takeDue(nowNs), nowNs);
+        int workCount = handshake.doWork(nowNs) + health.doWork(nowNs) + tickIfDue(nowNs);
         return workCount + active(pipeline.dispatch(nowNs)) + log.drain(logOutput) + applier.fetchAhead();
     }
 
@@ -264,6 +264,13 @@ public final class NodeAgent implements Agent {
         return workCount;
     }
 
+    private int tickIfDue(long nowNs) {
+        if (ticks.takeAppendsPaused(nowNs)) {
+            log.onAppendsPaused();
+        }
+        return tick(ticks.takeDue(nowNs), nowNs);
+    }
+
     private int tick(int count, long nowNs) {
         if (count == 0) {
             return 0;
@@ -307,7 +314,7 @@ public final class NodeAgent implements Agent {
         traffic.pollControlMessages();
         advanceDurableIndex(nowNs);
         health.doWork(nowNs);
-        tick(ticks.takeDue(nowNs), nowNs);
+        tickIfDue(nowNs);
         log.drain(logOutput);
         peers.flush();
     }
@@ -317,6 +324,7 @@ public final class NodeAgent implements Agent {
         long nowNs = time.source().nanoTime();
         health.onLongEntry(nowNs);
         if (raft.isLeader() && ticks.isWholeTickLate(nowNs)) {
+            log.onAppendsPaused();
             for (int i = 1; i < NodeConfig.TICKS_PER_HEARTBEAT; i++) {
                 log.tick();
             }
@@ -449,6 +457,9 @@ public final class NodeAgent implements Agent {
                 ticks.onHeartbeatAnswered(time.nanoTime());
             } else {
                 ticks.onActivity(time.nanoTime());
+            }
+            if (message.type() == MessageType.APPEND) {
+                ticks.onAppendSent(time.nanoTime());
             }
             sender.send(message, time.nanoTime());
         }

@@ -24,6 +24,8 @@ public final class TickSchedule {
     private long heardNs;
     private int ticksSinceHeartbeat;
     private boolean maySkipTicks;
+    private boolean isAppending;
+    private long appendsPauseNs;
 
     public TickSchedule(long tickNs, int ticksPerHeartbeat) {
         this.tickNs = tickNs;
@@ -83,6 +85,18 @@ public final class TickSchedule {
         ticksSinceHeartbeat = 0;
     }
 
+    public void onAppendSent(long nowNs) {
+        isAppending = true;
+        appendsPauseNs = nowNs + ticksPerHeartbeat * tickNs;
+    }
+
+    /** True once, a heartbeat interval after the last append. */
+    public boolean takeAppendsPaused(long nowNs) {
+        boolean hasPaused = isAppending && nowNs - appendsPauseNs >= 0;
+        isAppending &= !hasPaused;
+        return hasPaused;
+    }
+
     public void onHeartbeatAnswered(long nowNs) {
         heardNs = nowNs;
     }
@@ -91,7 +105,8 @@ public final class TickSchedule {
     public long sleepNs(boolean isLeader, long nowNs) {
         maySkipTicks = isQuiet(nowNs) && tickNs <= SKIPPED_TICK_NS_MAX;
         if (!maySkipTicks) {
-            return tickNs; // most ticks fall into cycles that messages cause
+            // Most ticks fall into cycles that messages cause.
+            return isAppending ? Math.max(1, Math.min(tickNs, appendsPauseNs - nowNs)) : tickNs;
         }
         long dueNs = isLeader
                 ? nextTickNs + (ticksPerHeartbeat - 1 - ticksSinceHeartbeat) * tickNs

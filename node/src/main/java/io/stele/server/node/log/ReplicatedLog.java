@@ -151,6 +151,10 @@ public final class ReplicatedLog {
         return true;
     }
 
+    public void onAppendsPaused() {
+        raft.onAppendsPaused();
+    }
+
     public void onApplied(long logIndex) {
         appliedIndex = logIndex;
         raft.onApplied(logIndex);

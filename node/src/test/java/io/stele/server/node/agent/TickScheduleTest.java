@@ -1,6 +1,7 @@
 package io.stele.server.node.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.SplittableRandom;
@@ -52,6 +53,24 @@ final class TickScheduleTest {
             long before = tickCount;
             wakeAfter(schedule.sleepNs(false, nowNs));
             assertEquals(before + 1, tickCount);
+        }
+    }
+
+    @Test
+    void shouldWakeALeaderExactlyOneIntervalAfterItsLastAppend() {
+        SplittableRandom random = new SplittableRandom(1);
+        startQuiet();
+        for (int i = 0; i < 1000; i++) {
+            long sentNs = nowNs;
+            schedule.onActivity(nowNs);
+            schedule.onAppendSent(nowNs);
+            do {
+                long sleepNs = schedule.sleepNs(true, nowNs);
+                wakeAfter(random.nextBoolean() ? sleepNs : random.nextLong(sleepNs));
+            } while (!schedule.takeAppendsPaused(nowNs));
+            assertEquals(2 * TICK_NS, nowNs - sentNs);
+            assertFalse(schedule.takeAppendsPaused(nowNs));
+            wakeAfter(random.nextLong(TICK_NS));
         }
     }
 
