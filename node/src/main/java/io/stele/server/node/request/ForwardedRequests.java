@@ -130,10 +130,11 @@ final class ForwardedRequests {
     /** The first term in which this process led. */
     private long firstLedTerm = Long.MAX_VALUE;
 
-    /** The leader of this term has returned a request: nothing is forwarded to it until {@link #resumeNs}. */
+    /** Nothing is forwarded to the leader of this term until {@link #resumeNs}. */
     private long pausedTerm = -1;
 
     private long resumeNs;
+    private long ranNs;
 
     ForwardedRequests(
             NodeConfig config,
@@ -157,6 +158,7 @@ final class ForwardedRequests {
 
     /** Sends a request to the leader; null if it is on its way, else why not. */
     ApiError forward(Envelope envelope, int featureLevel, long nowNs) {
+        waitAfterLongPause(nowNs);
         long leaderId = raft.leaderId();
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
             return ApiError.NO_LEADER; // it has not accepted this boot ID yet, or cannot reply
@@ -207,6 +209,18 @@ final class ForwardedRequests {
         waiting.put(requestId, added);
         inOrder.add(added);
         return null;
+    }
+
+    /**
+     * The leader ends the streams of a member that has been paused for a request's timeout. That member needs a moment
+     * to notice, and what it sends meanwhile is lost.
+     */
+    private void waitAfterLongPause(long nowNs) {
+        if (seenLeaderId != 0 && nowNs - ranNs >= Envelope.TIMEOUT_NS) {
+            pausedTerm = raft.term();
+            resumeNs = nowNs + RETURN_NS_MAX;
+        }
+        ranNs = nowNs;
     }
 
     private void encodeSpan(TraceParent span) {
@@ -282,6 +296,7 @@ final class ForwardedRequests {
 
     /** Repeats or fails the requests whose reply will not come. */
     int doWork(long nowNs) {
+        waitAfterLongPause(nowNs);
         followLeader(nowNs);
         int workCount = returned.doWork(nowNs);
         while (!inOrder.isEmpty()) {

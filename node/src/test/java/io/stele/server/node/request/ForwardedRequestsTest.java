@@ -18,6 +18,7 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -179,6 +180,29 @@ final class ForwardedRequestsTest {
         @Override
         public boolean isConnected(long from, long to) {
             return to != receiver;
+        }
+    }
+
+    @Test
+    void shouldNotForwardOnStreamsThatALongPauseHasEnded() {
+        AtomicBoolean areStreamsEnded = new AtomicBoolean();
+        SimPeerFaults faults = new SimPeerFaults() {
+            @Override
+            public long delayNs(long from, long to, StreamKind streamKind, int length) {
+                return areStreamsEnded.get() ? -1 : 0;
+            }
+        };
+        try (SimCluster cluster = new SimCluster(3, faults)) {
+            Member follower = cluster.follower();
+            assertEquals("ok", follower.putNow("key", "1"));
+            long resumeNs = cluster.nowNs + 9_000_000_000L;
+            follower.pausedUntilNs = resumeNs;
+            cluster.until("the pause is almost over", () -> cluster.nowNs >= resumeNs - 20_000_000L);
+            follower.put(1, "key", "2");
+            areStreamsEnded.set(true);
+            cluster.until("the streams are new", () -> cluster.nowNs >= resumeNs + 100_000_000L);
+            areStreamsEnded.set(false);
+            assertEquals("ok", follower.answer());
         }
     }
 
