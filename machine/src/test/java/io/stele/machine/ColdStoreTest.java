@@ -10,6 +10,7 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestGenerator;
 import io.stele.storage.page.io.Fetch;
+import io.stele.storage.page.io.PageCachePolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -203,8 +204,8 @@ final class ColdStoreTest {
     }
 
     private void poll() {
-        nowNs += 1_000_000;
-        cold.store().pageCache().poll(nowNs);
+        nowNs += PageCachePolicy.SAMPLE_INTERVAL_NS;
+        cold.store().pageCache().poll(nowNs, nowNs);
     }
 
     private void assertNoBlockingRead(String what) {

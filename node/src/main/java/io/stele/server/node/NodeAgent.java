@@ -145,7 +145,7 @@ public final class NodeAgent implements Agent {
     public int doWork() {
         try {
             boolean wasWoken = waker.takeWakeUp();
-            int workCount = ended(Phase.RECEIVE, receive(time.advance()));
+            int workCount = ended(Phase.RECEIVE, receive(time.beginCycle()));
             workCount += ended(Phase.REPLICATE, replicate(time.nanoTime()));
             if (!isQuiet(time.nanoTime()) || wasWoken || areTimersDue || !isSettled) {
                 workCount += runLaterPhases(workCount > 0);
@@ -191,7 +191,7 @@ public final class NodeAgent implements Agent {
     }
 
     private int ended(Phase phase, int workCount) {
-        diagnostics.phases().onEnded(phase, workCount, time.source().nanoTime());
+        diagnostics.phases().onEnded(phase, workCount, time.endPhase());
         return workCount;
     }
 
@@ -200,7 +200,7 @@ public final class NodeAgent implements Agent {
         diagnostics.onCycle(nowNs - lastCycleNs, nowNs);
         lastCycleNs = nowNs;
         state.updateSpacePolicy();
-        state.pollDiskReads(nowNs);
+        state.pollDiskReads(nowNs, time.activeNs());
         int workCount = tick(ticks.takeSkipped(nowNs), nowNs) + traffic.doWork(nowNs) + active(pipeline.poll(nowNs));
         if (peers.hasArrivals()) { // noticed while polling clients
             workCount += traffic.doWork(nowNs);
@@ -209,7 +209,7 @@ public final class NodeAgent implements Agent {
     }
 
     private int replicate(long nowNs) {
-        int workCount = handshake.doWork(nowNs) + health.doWork(nowNs) + tickIfDue(nowNs);
+        int workCount = handshake.doWork(nowNs) + health.doWork(nowNs, time.activeNs()) + tickIfDue(nowNs);
         return workCount + active(pipeline.dispatch(nowNs)) + log.drain(logOutput) + applier.fetchAhead();
     }
 
@@ -313,7 +313,7 @@ public final class NodeAgent implements Agent {
         long nowNs = time.advance();
         traffic.pollControlMessages();
         advanceDurableIndex(nowNs);
-        health.doWork(nowNs);
+        health.doWork(nowNs, time.activeNs());
         tickIfDue(nowNs);
         log.drain(logOutput);
         peers.flush();

@@ -70,6 +70,22 @@ final class CacheProbeTest {
     }
 
     @Test
+    void shouldAskForBlockingReadsByTheTimeInDutyCyclesAndNotForEachOperation() {
+        probeUntilWarm();
+        poll();
+        assertFalse(probe.isCold());
+        long activeNs = nowNs;
+        disk.evict(1, 1); // counts as a blocking read
+        for (int i = 1; i < 5; i++) {
+            nowNs += 30_000_000;
+            store.pageCache().poll(nowNs, activeNs + i * PageCachePolicy.SAMPLE_INTERVAL_NS / 5);
+            assertFalse(probe.isCold());
+        }
+        store.pageCache().poll(nowNs, activeNs + PageCachePolicy.SAMPLE_INTERVAL_NS);
+        assertTrue(probe.isCold());
+    }
+
+    @Test
     void shouldReadABlockOnceForAllThatWaitForIt() {
         Fetch first = new Fetch();
         Fetch second = new Fetch();
@@ -448,8 +464,8 @@ final class CacheProbeTest {
     }
 
     private void poll() {
-        nowNs += 1_000_000;
-        store.pageCache().poll(nowNs);
+        nowNs += PageCachePolicy.SAMPLE_INTERVAL_NS;
+        store.pageCache().poll(nowNs, nowNs);
     }
 
     private static UnsafeBuffer key(int number) {

@@ -12,16 +12,24 @@ public final class CycleTime implements NanoClock {
     private final NanoClock source;
     private final CycleQuota quota;
     private long nowNs;
+    private long endedNs;
+    private long idleNs;
 
     public CycleTime(NanoClock source, CycleQuota quota) {
         this.quota = quota;
         this.source = source;
         nowNs = source.nanoTime();
+        endedNs = nowNs;
     }
 
     @Override
     public long nanoTime() {
         return nowNs;
+    }
+
+    /** Like {@link #nanoTime}, on a clock that stands still between duty cycles. */
+    public long activeNs() {
+        return nowNs - idleNs;
     }
 
     /** The underlying clock, for measuring work within a cycle. */
@@ -31,6 +39,19 @@ public final class CycleTime implements NanoClock {
 
     public CycleQuota quota() {
         return quota;
+    }
+
+    /** Like {@link #advance}, at the beginning of a cycle. */
+    public long beginCycle() {
+        idleNs += advance() - endedNs;
+        endedNs = nowNs;
+        return nowNs;
+    }
+
+    /** Reads the clock without advancing. The last phase to end is the end of the cycle. */
+    public long endPhase() {
+        endedNs = source.nanoTime();
+        return endedNs;
     }
 
     /** Reads the clock. Only the node's agent calls this. */

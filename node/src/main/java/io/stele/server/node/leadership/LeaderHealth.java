@@ -77,10 +77,9 @@ public final class LeaderHealth {
     }
 
     /** Called in every duty cycle, and whenever a long apply yields to heartbeats. */
-    public int doWork(long nowNs) {
-
+    public int doWork(long nowNs, long activeNs) {
         if (lastNs != NEVER) {
-            onCycle(nowNs, nowNs - lastNs);
+            onCycle(nowNs, activeNs, nowNs - lastNs);
         }
         lastNs = nowNs;
         raft.electionPriority(electionPriority(nowNs));
@@ -122,8 +121,8 @@ public final class LeaderHealth {
         return reason() == null && !isWarmingUp && !isTieBreaker ? ElectionPriority.NORMAL : ElectionPriority.LOW;
     }
 
-    private void onCycle(long nowNs, long gapNs) {
-        if (pauses.wasPaused(gapNs, nowNs) && nowNs - stallsCountFromNs >= 0) {
+    private void onCycle(long nowNs, long activeNs, long gapNs) {
+        if (pauses.wasPaused(gapNs, nowNs, activeNs) && nowNs - stallsCountFromNs >= 0) {
             stalls[stallCount++ % STALLS_MAX] = nowNs;
         }
     }

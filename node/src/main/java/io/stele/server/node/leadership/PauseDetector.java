@@ -7,13 +7,18 @@ import org.agrona.concurrent.NanoClock;
  * role, because its successor would have the same work; a paused one should not.
  */
 final class PauseDetector {
-    /** Reading the CPU time is a system call, so it is done at most this often in the time of one pause. */
+    /**
+     * Reading the CPU time is a system call. A busy thread does so this often in the time of one pause, and an idle one
+     * once, since its CPU time hardly moves.
+     */
     private static final int SAMPLES_PER_PAUSE = 8;
 
     private final NanoClock cpuClock;
     private final long pauseNs;
     private long sampledNs;
+    private long sampledActiveNs;
     private long sampledCpuNs;
+    private long lastActiveNs;
     private boolean hasSample;
 
     /**
@@ -25,16 +30,22 @@ final class PauseDetector {
         this.pauseNs = pauseNs;
     }
 
-    /** Whether the thread was paused in the {@code gapNs} since the last call. */
-    boolean wasPaused(long gapNs, long nowNs) {
-        if (hasSample && nowNs - sampledNs < pauseNs / SAMPLES_PER_PAUSE) {
+    /**
+     * Whether the thread was paused in the {@code gapNs} since the last call.
+     *
+     * @param activeNs the time on a clock that stands still between duty cycles
+     */
+    boolean wasPaused(long gapNs, long nowNs, long activeNs) {
+        long beforeGapNs = lastActiveNs - sampledActiveNs;
+        lastActiveNs = activeNs;
+        if (hasSample && nowNs - sampledNs < pauseNs && activeNs - sampledActiveNs < pauseNs / SAMPLES_PER_PAUSE) {
             return false;
         }
         long cpuNs = cpuClock.nanoTime();
-        long beforeGapNs = nowNs - gapNs - sampledNs;
         long workedNs = hasSample ? Math.max(0, cpuNs - sampledCpuNs - beforeGapNs) : gapNs;
         hasSample = true;
         sampledNs = nowNs;
+        sampledActiveNs = activeNs;
         sampledCpuNs = cpuNs;
         return gapNs - workedNs >= pauseNs;
     }

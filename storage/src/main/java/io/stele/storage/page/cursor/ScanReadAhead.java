@@ -19,7 +19,7 @@ public final class ScanReadAhead {
     public static final int STEPS_MAX = 8;
 
     /** About a second. The pages of a scan that has paused for longer may have been evicted. */
-    private static final int FRESH_GENERATIONS = 20;
+    private static final int FRESH_GENERATIONS = 2;
 
     private final Pages pages;
     private final CacheProbe probe;

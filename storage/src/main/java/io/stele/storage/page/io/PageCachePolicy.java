@@ -16,16 +16,20 @@ public final class PageCachePolicy {
     /** Probing this many cached blocks takes about as long as a few disk reads. */
     public static final int HITS_UNTIL_WARM = 20_000;
 
-    private static final long SAMPLE_INTERVAL_NS = 1_000_000;
+    /**
+     * The time that the node thread spends in duty cycles between two samples, and so the longest that it waits for the
+     * disk before a further read is probed. A sample is a system call, and a sleeping thread has nothing to report.
+     */
+    public static final long SAMPLE_INTERVAL_NS = 5_000_000;
 
-    /** A cold store's probes find its misses. */
-    private static final long COLD_SAMPLE_INTERVAL_NS = 10_000_000;
-
-    /** A sample is a system call, so one that is due waits for an operation that needs it, but only this long. */
+    /** A sample is also taken this long after the last one, without an operation that needs it. */
     private static final long SAMPLE_INTERVAL_NS_MAX = 250_000_000;
 
     private static final long REPORTED_COLD_NS = 1_000_000_000;
-    private static final long GENERATION_NS = 50_000_000;
+
+    /** The kernel evicts the pages that were used longest ago, so one that was used this recently is still cached. */
+    private static final long GENERATION_NS = 500_000_000;
+
     private static final int CACHED_PAGES_MAX = 1024;
     /** Short, because the length of a write sets the size of its folios, and a store dirties a whole folio. */
     private static final int ZEROS_BYTES = 8 * 1024;
@@ -51,7 +55,9 @@ public final class PageCachePolicy {
     private long generation = 1;
     private long generationNs;
     private long cycleNs;
+    private long cycleActiveNs;
     private long sampledNs;
+    private long sampledActiveNs;
     private long blockingReads;
     private long missedNs;
     private int hitsLeft;
@@ -69,15 +75,20 @@ public final class PageCachePolicy {
         reads.readers(readers);
     }
 
-    /** Call at the start of each duty cycle. Ends the waits whose reads have ended. */
-    public void poll(long nowNs) {
+    /**
+     * Call at the start of each duty cycle. Ends the waits whose reads have ended.
+     *
+     * @param activeNs the time on a clock that stands still between duty cycles
+     */
+    public void poll(long nowNs, long activeNs) {
         cycleNs = nowNs;
+        cycleActiveNs = activeNs;
         if (Math.abs(nowNs - generationNs) >= GENERATION_NS) {
             generationNs = nowNs;
             generation++;
         }
         if (Math.abs(nowNs - sampledNs) >= SAMPLE_INTERVAL_NS_MAX) {
-            sampleIfDue();
+            sample();
         }
         if (!reads.isEmpty()) {
             reads.collect();
@@ -86,11 +97,7 @@ public final class PageCachePolicy {
 
     /** Like {@link #sample}, but not again within the interval. */
     public boolean sampleIfDue() {
-        if (Math.abs(cycleNs - sampledNs) >= (isCold() ? COLD_SAMPLE_INTERVAL_NS : SAMPLE_INTERVAL_NS)) {
-            sampledNs = cycleNs;
-            sample();
-        }
-        return isCold();
+        return Math.abs(cycleActiveNs - sampledActiveNs) >= SAMPLE_INTERVAL_NS ? sample() : isCold();
     }
 
     /** Ends all waits. Must precede closing a store whose waiters live on. */
@@ -128,6 +135,8 @@ public final class PageCachePolicy {
 
     /** Turns cold if this thread has waited for the disk since the last sample; returns whether the store is cold. */
     public boolean sample() {
+        sampledNs = cycleNs;
+        sampledActiveNs = cycleActiveNs;
         long count = reads.hasReaders() ? file.blockingReads() : 0;
         if (count != blockingReads) {
             blockingReads = count;
