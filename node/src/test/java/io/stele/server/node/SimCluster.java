@@ -272,6 +272,10 @@ public final class SimCluster implements AutoCloseable {
         /** Sends a request and waits for the complete reply. */
         public Reply ask(Request request) {
             send(requests.buffer(), requests.encode(request, ++lastCorrelationId));
+            return awaitReply();
+        }
+
+        public Reply awaitReply() {
             DirectBuffer answer = answerFrame();
             return new ReplyCodec().decode(answer, 0, answer.capacity());
         }

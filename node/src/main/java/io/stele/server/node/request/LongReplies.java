@@ -234,13 +234,18 @@ final class LongReplies {
 
     /** Whether a reply that has been built should not stay in memory until its client reads it. */
     private boolean lacksMemory(Envelope request, int length) {
-        if (length > QUEUED_REPLY_LENGTH_MAX && responder.isBackPressured(request.connectionId())) {
+        if (length > QUEUED_REPLY_LENGTH_MAX && mayBeBehind(request.connectionId())) {
             return true;
         }
         return length > SHORT_LENGTH_MAX
                 && hasHeapForRead()
                 && (awaitsLinkMemory(request.connectionId())
                         || (unreadResponses.bytes() >= unreadResponses.shareBytes() && paceOf(request) != null));
+    }
+
+    /** The leader cannot see whether a follower's client reads, and the follower cannot put a whole reply off. */
+    private boolean mayBeBehind(long connectionId) {
+        return responder.isBackPressured(connectionId) || connections.takesOutline(connectionId, 0);
     }
 
     /** Sends the reply in the responder's encoder, which the state machine may have cut. */

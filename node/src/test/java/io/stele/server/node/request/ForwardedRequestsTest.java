@@ -10,6 +10,7 @@ import io.stele.machine.AuthRequests;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster;
@@ -17,7 +18,9 @@ import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
+import java.util.HashSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -156,10 +159,42 @@ final class ForwardedRequestsTest {
         }
     }
 
+    /** Whole replies would reach the follower faster than its clients read them, and close their connection. */
+    @Test
+    void shouldSendOutlinesOfRepliesThatAreShorterThanASlice() {
+        String value = "v".repeat(20_000);
+        NarrowStream stream = new NarrowStream();
+        try (SimCluster cluster = new SimCluster(3, stream)) {
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            for (int i = 0; i < WRITES; i++) {
+                assertEquals("ok", follower.putNow("key" + i, value + i));
+            }
+            cluster.untilCaughtUp(follower, leader);
+            stream.receiver = follower.id();
+            stream.frameCount = Integer.MAX_VALUE;
+            RequestCodec requests = new RequestCodec();
+            for (int i = 0; i < WRITES; i++) {
+                Request put = new Request.Put("key" + i, "new", 0, true, false, false);
+                follower.send(requests.buffer(), requests.encode(put, 1000 + i));
+            }
+
+            Set<String> previous = new HashSet<>();
+            for (int i = 0; i < WRITES; i++) {
+                Reply.Pair pair = ((Reply.Put) follower.awaitReply()).previous();
+                assertEquals(value + pair.key().substring("key".length()), pair.value());
+                previous.add(pair.key());
+            }
+            assertEquals(WRITES, previous.size());
+            assertTrue(stream.sentBytes < value.length(), stream.sentBytes + " bytes");
+        }
+    }
+
     /** The bulk stream to one member takes only so many more frames. */
     private static final class NarrowStream implements SimPeerFaults {
         private long receiver;
         private int frameCount;
+        private long sentBytes;
 
         @Override
         public boolean isBackPressured(long from, long to, StreamKind streamKind) {
@@ -169,6 +204,7 @@ final class ForwardedRequestsTest {
         @Override
         public long delayNs(long from, long to, StreamKind streamKind, int length) {
             frameCount -= to == receiver && streamKind == StreamKind.BULK ? 1 : 0;
+            sentBytes += to == receiver && streamKind == StreamKind.BULK ? length : 0;
             return 0;
         }
     }
