@@ -14,7 +14,8 @@ export const muted = (...text) => element('span', {className: 'muted'}, text);
 export const note = (...text) => element('p', {className: 'muted'}, text);
 export const code = text => element('code', {}, text);
 export const pager = (...links) => element('p', {className: 'pager'}, links);
-export const failure = error => element('p', {className: 'bad', role: 'alert'}, error.message);
+export const describe = error => error.name === 'TimeoutError' ? 'the member does not answer' : error.message;
+export const failure = error => element('p', {className: 'bad', role: 'alert'}, describe(error));
 
 export function table(headings, rows) {
   const row = (tag, cells) => element('tr', {}, cells.map(cell => element(tag, {}, cell)));

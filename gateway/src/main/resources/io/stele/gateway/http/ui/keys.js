@@ -1,12 +1,13 @@
 // The Keys view: the tree, and beside it the selected key or else the changes under the prefix.
 
 import {directoryOf, parsePrintable, printable} from './bytes.js';
-import {badge, byId, code, element, failure, fill, note, table} from './dom.js';
+import {badge, byId, code, describe, element, failure, fill, note, table} from './dom.js';
 import {clock} from './format.js';
 import {KeyDetail} from './key.js';
 import {follow, keepCurrent} from './live.js';
-import {isLockKey, readQueue, renderQueue} from './locks.js';
+import {isLockKey, leaseName, readQueue, renderQueue} from './locks.js';
 import {link, url} from './route.js';
+import {user} from './session.js';
 import {Store} from './store.js';
 import {readTree, renderTree} from './tree.js';
 
@@ -16,6 +17,8 @@ const SEARCH_DELAY_MS = 250;
 
 /** The API cannot page backwards without a scan, so this remembers each page's start by the URL of the next page. */
 const previousPages = new Map();
+/** The newest view's list of changes, for the view that follows it when a hidden tab is shown again. */
+let kept = null;
 
 const prefixOf = ({prefix, key}) => prefix ?? directoryOf(key ?? '');
 const pageUrl = (prefix, from) => url({view: 'keys', prefix, from});
@@ -34,11 +37,15 @@ export class KeysView {
   #tree = null;
   #changes = [];
   #hasGaps = false;
+  #watch = null;
+  /** A member that hangs leaves the watch open. Only the reads of the right pane notice it. */
+  #timeout = null;
   #refreshDetail;
 
   constructor(route, signal) {
     this.#store = new Store(signal);
     this.#prefix = prefixOf(route);
+    if (kept?.prefix === this.#prefix && kept.user === user()) [this.#changes, this.#hasGaps] = [kept.changes, true];
     if (parsePrintable(byId('prefix').value) !== this.#prefix) byId('prefix').value = printable(this.#prefix);
     byId('tree').ariaBusy = 'true';
     fill('live');
@@ -65,7 +72,9 @@ export class KeysView {
     this.#route = route;
     if (this.#tree) this.#showTree(this.#tree);
     const detail = route.key && new KeyDetail(new Store(signal), route, () => this.#refreshDetail());
-    const show = content => {
+    const show = (content, error) => {
+      this.#timeout = error?.name === 'TimeoutError' ? error : null;
+      this.#showBadge();
       byId('detail').ariaBusy = null;
       fill('detail', content);
     };
@@ -73,7 +82,7 @@ export class KeysView {
     this.#refreshDetail = keepCurrent(signal, {
       load: () => detail ? detail.render() : this.#renderPrefix(),
       show,
-      fail: error => show(failure(error)),
+      fail: error => show(failure(error), error),
       intervalMs: DETAIL_INTERVAL_MS,
     });
   }
@@ -82,8 +91,16 @@ export class KeysView {
     const seen = events.slice(-CHANGES_MAX).reverse().map(event => ({...event, seenMs: Date.now()}));
     this.#changes = [...seen, ...this.#changes].slice(0, CHANGES_MAX);
     this.#hasGaps ||= Boolean(isBusy || error);
-    if (error) fill('live', badge('bad', `May be stale (${error.message})`));
-    else fill('live', isBusy ? badge('warn', 'Busy: updated every few seconds') : badge('good', 'Live'));
+    kept = {prefix: this.#prefix, user: user(), changes: this.#changes};
+    this.#watch = {isBusy, error};
+    this.#showBadge();
+  }
+
+  #showBadge() {
+    const error = this.#timeout ?? this.#watch?.error;
+    if (error) fill('live', badge('bad', `May be stale (${describe(error)})`));
+    else if (!this.#watch) fill('live');
+    else fill('live', this.#watch.isBusy ? badge('warn', 'Busy: updated every few seconds') : badge('good', 'Live'));
   }
 
   #showTree(tree) {
@@ -103,7 +120,9 @@ export class KeysView {
 
   async #renderPrefix() {
     const [first] = await this.#store.keys(this.#prefix, this.#prefix, 1);
-    const [pair] = first ? (await this.#store.keysWithLeases([first.key, `${first.key}\0`], 1)).pairs : [];
+    // The first key may belong to a subdirectory, or be no contender.
+    const key = this.#tree?.rows.find(row => !row.isDirectory && leaseName(row.path))?.path ?? first?.key;
+    const [pair] = key ? (await this.#store.keysWithLeases([key, `${key}\0`], 1)).pairs : [];
     const queue = pair && isLockKey(pair) && await readQueue(this.#store, pair.key);
     return [
       element('h2', {}, this.#prefix ? code(printable(this.#prefix, 1000)) : 'All keys'),

@@ -12,8 +12,11 @@ const PREVIEWS_MAX = 200;
 
 const previews = new Map();
 
+/** The lease that a contender with this key would have, in hexadecimal. */
+export const leaseName = key => /\/(-?[\da-f]+)(-[\da-f]+)?$/.exec(key)?.[1];
+
 export function isLockKey({key, lease}) {
-  const name = /\/(-?[\da-f]+)(-[\da-f]+)?$/.exec(key)?.[1];
+  const name = leaseName(key);
   return lease !== 0n && [lease, BigInt.asUintN(64, lease)].some(id => id.toString(16) === name);
 }
 
@@ -35,7 +38,8 @@ export async function readQueue(store, key) {
       .sort((a, b) => compare(a.created, b.created));
     const writer = pairs.findIndex(pair => pair.key.startsWith(directories.at(-1)));
     const holders = writer < 0 ? pairs.length : Math.max(1, writer);
-    return {prefix, contenders: pairs.map((pair, i) => ({...pair, place: Math.max(0, i + 1 - holders)}))};
+    const contenders = pairs.map((pair, i) => ({...pair, place: Math.max(0, i + 1 - holders)}));
+    return {prefix, contenders, isReadWrite: directories.length > 1};
   } catch (error) {
     if (!error.isDenied) throw error;
     return hidden('Your roles may not read all of its keys.');
@@ -55,7 +59,7 @@ async function preview(store, {key, modified}) {
   return previews.get(id);
 }
 
-export async function renderQueue(store, {prefix, contenders, problem}) {
+export async function renderQueue(store, {prefix, contenders, problem, isReadWrite}) {
   const rows = await Promise.all(contenders.slice(0, ROWS_MAX).map(async contender => [
     placeBadge(contender),
     code(await preview(store, contender) || '–'),
@@ -65,10 +69,13 @@ export async function renderQueue(store, {prefix, contenders, problem}) {
     keyLink(contender.key),
   ]));
   return element('div', {className: 'queue'},
-    element('h3', {}, 'Lock or election', link({view: 'keys', prefix}, code(printable(prefix, 120)))),
+    element('h3', {}, isReadWrite ? 'Read-write lock' : 'Lock or election',
+      link({view: 'keys', prefix}, code(printable(prefix, 120)))),
     problem ? note(problem) : [
       element('div', {className: 'grid'}, table(['State', 'Value', 'Since rev', 'Lease', 'Time left', 'Key'], rows)),
       note(contenders.length > ROWS_MAX && `${count(contenders.length - ROWS_MAX)} more follow. `,
-        'The state follows from the names and ages of the keys. In a semaphore of N permits, the first N hold.'),
+        'The state follows from the names and ages of the keys. ', isReadWrite
+          ? 'If read and write are two separate locks, the oldest key of each holds.'
+          : 'In a semaphore of N permits, the first N hold.'),
     ]);
 }
