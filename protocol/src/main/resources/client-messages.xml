@@ -82,6 +82,7 @@
 
   TIMINGS. When a request has the flag `timings`, one Timings message ends the last frame of its reply, unless that is an
   ErrorReply. It describes the member that executed the request: for writes the leader, even if they were forwarded.
+  Only a long reply that a follower has completed from its own history describes that follower.
 
   EXACTLY ONCE. Writes carry (sessionId, sequence). If both are 0, there is no deduplication. Otherwise a write that is
   sent again, over any connection and to any member, is not applied again: it gets the original reply.

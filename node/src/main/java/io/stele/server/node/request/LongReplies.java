@@ -103,6 +103,7 @@ final class LongReplies {
     private final MemoryAccount unreadResponses;
     private final MemoryAccount heap = new MemoryAccount(HEAP_BYTES_MAX);
     private final WaitingReads waiting;
+    private final ForwardedReplyBudget forwardedBudget;
     private final Long2ObjectHashMap<Turn> byConnection = new Long2ObjectHashMap<>();
 
     /** In round-robin order; one that is served goes to the back. */
@@ -127,6 +128,7 @@ final class LongReplies {
         sortedRows = connections.memory().account(MemoryBudget.Use.SORTED_ROWS);
         unreadResponses = connections.memory().account(MemoryBudget.Use.UNREAD_RESPONSES);
         waiting = new WaitingReads(responder);
+        forwardedBudget = new ForwardedReplyBudget(time.nanoTime());
         checkedNs = time.nanoTime();
     }
 
@@ -233,8 +235,8 @@ final class LongReplies {
     }
 
     /** Whether a reply that has been built should not stay in memory until its client reads it. */
-    private boolean lacksMemory(Envelope request, int length) {
-        if (length > QUEUED_REPLY_LENGTH_MAX && mayBeBehind(request.connectionId())) {
+    private boolean lacksMemory(Envelope request, int length, long nowNs) {
+        if (length > QUEUED_REPLY_LENGTH_MAX && mayBeBehind(request.connectionId(), length, nowNs)) {
             return true;
         }
         return length > SHORT_LENGTH_MAX
@@ -243,15 +245,15 @@ final class LongReplies {
                         || (unreadResponses.bytes() >= unreadResponses.shareBytes() && paceOf(request) != null));
     }
 
-    /** The leader cannot see whether a follower's client reads, and the follower cannot put a whole reply off. */
-    private boolean mayBeBehind(long connectionId) {
-        return responder.isBackPressured(connectionId) || connections.takesOutline(connectionId, 0);
+    private boolean mayBeBehind(long connectionId, int length, long nowNs) {
+        return responder.isBackPressured(connectionId)
+                || (connections.takesOutline(connectionId, 0) && !forwardedBudget.take(length, nowNs));
     }
 
     /** Sends the reply in the responder's encoder, which the state machine may have cut. */
     void complete(Envelope request, boolean isApplied, long nowNs) {
         ReplyEncoder reply = responder.reply();
-        if (!reply.isCut() && !(reply.hasOutline() && lacksMemory(request, reply.length()))) {
+        if (!reply.isCut() && !(reply.hasOutline() && lacksMemory(request, reply.length(), nowNs))) {
             responder.complete(request);
             return;
         }

@@ -161,33 +161,57 @@ final class ForwardedRequestsTest {
 
     /** Whole replies would reach the follower faster than its clients read them, and close their connection. */
     @Test
-    void shouldSendOutlinesOfRepliesThatAreShorterThanASlice() {
+    void shouldSendOutlinesOnceABurstOfRepliesHasUsedItsBudget() {
         String value = "v".repeat(20_000);
+        int count = 2 * ForwardedReplyBudget.BYTES_PER_SECOND / value.length();
         NarrowStream stream = new NarrowStream();
         try (SimCluster cluster = new SimCluster(3, stream)) {
-            Member leader = cluster.leader();
             Member follower = cluster.follower();
-            for (int i = 0; i < WRITES; i++) {
+            for (int i = 0; i < count; i++) {
                 assertEquals("ok", follower.putNow("key" + i, value + i));
             }
-            cluster.untilCaughtUp(follower, leader);
+            cluster.untilCaughtUp(follower, cluster.leader());
             stream.receiver = follower.id();
             stream.frameCount = Integer.MAX_VALUE;
+            long beginNs = cluster.nowNs + 1_000_000_000L;
+            cluster.until("the budget is new", () -> cluster.nowNs >= beginNs);
             RequestCodec requests = new RequestCodec();
-            for (int i = 0; i < WRITES; i++) {
-                Request put = new Request.Put("key" + i, "new", 0, true, false, false);
-                follower.send(requests.buffer(), requests.encode(put, 1000 + i));
+            for (int i = 0; i < count; i++) {
+                follower.send(requests.buffer(), requests.encode(replace("key" + i), 1000 + i));
             }
 
-            Set<String> previous = new HashSet<>();
-            for (int i = 0; i < WRITES; i++) {
+            Set<String> keys = new HashSet<>();
+            for (int i = 0; i < count; i++) {
                 Reply.Pair pair = ((Reply.Put) follower.awaitReply()).previous();
                 assertEquals(value + pair.key().substring("key".length()), pair.value());
-                previous.add(pair.key());
+                keys.add(pair.key());
             }
-            assertEquals(WRITES, previous.size());
-            assertTrue(stream.sentBytes < value.length(), stream.sentBytes + " bytes");
+            assertEquals(count, keys.size());
+            assertTrue(stream.sentBytes < ForwardedReplyBudget.BYTES_PER_SECOND * 1.1, stream.sentBytes + " bytes");
         }
+    }
+
+    @Test
+    void shouldAnswerWithAPreviousValueThatTheFollowerDoesNotHaveYet() {
+        String value = "v".repeat(20_000);
+        try (SimCluster cluster = new SimCluster(3)) {
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            assertEquals("ok", follower.putNow("key", "0"));
+            follower.pauseFsync(2 * Envelope.TIMEOUT_NS);
+            for (int i = 0; i < 20; i++) { // more than its WAL takes without an fsync
+                assertEquals("ok", leader.putNow("key", value));
+            }
+
+            Reply.Put reply = (Reply.Put) follower.ask(replace("key"));
+
+            assertEquals(value, reply.previous().value());
+            assertTrue(follower.machine().revision() < reply.revision() - 1);
+        }
+    }
+
+    private static Request replace(String key) {
+        return new Request.Put(key, "new", 0, true, false, false);
     }
 
     /** The bulk stream to one member takes only so many more frames. */
