@@ -46,7 +46,7 @@ public final class AeronPeerLink implements PeerLink {
 
     private static final long LAUNCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The driver's files are checked this often, and whenever a stream has used up a part of its reserve. */
+    /** How often the link checks that the driver's files still exist. */
     private static final long FILES_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** A driver thread is woken after about this many polled bytes, to tell their senders that the window has moved. */
@@ -501,22 +501,25 @@ public final class AeronPeerLink implements PeerLink {
 
     /** Restarts the driver if it needs that; returns whether there is one. */
     private boolean ensureDriver() {
-        if (nowNs - nextFilesCheckNs < 0
-                && !backing.needsSpace()
-                && !driver.aeron().isClosed()) {
-            return true;
+        boolean checksFiles = nowNs - nextFilesCheckNs >= 0;
+        if (checksFiles) {
+            nextFilesCheckNs = nowNs + FILES_INTERVAL_NS;
         }
-        nextFilesCheckNs = nowNs + FILES_INTERVAL_NS;
-        if (driver.isDead()) {
+        boolean isLowOnSpace = mustMoveToDisk(); // also the result for a directory that was deleted
+        if ((checksFiles || isLowOnSpace || driver.aeron().isClosed()) && driver.isDead()) {
             context.log.accept("the peer transport stopped, or its buffers in " + context.directory
                     + " were deleted; restarting it");
-        } else if (canMoveToDisk() && driver.isLowOnSpace()) {
+        } else if (isLowOnSpace) {
             moveToDisk("shared memory is nearly full");
         } else {
             return true;
         }
         closeDriver();
         return launchAgain();
+    }
+
+    private boolean mustMoveToDisk() {
+        return canMoveToDisk() && driver != null && driver.isLowOnSpace(context.freeBytes);
     }
 
     private boolean canMoveToDisk() {
@@ -547,7 +550,10 @@ public final class AeronPeerLink implements PeerLink {
         if (isClosed || peer == null || length > context.frameLengthMax) {
             return SendResult.CLOSED;
         }
-        int result = peer.route.stream(streamKind).send(buffer, offset, length);
+        boolean mayLackPages = length > BufferBacking.RESERVED_FRAME_BYTES && mustMoveToDisk();
+        int result = mayLackPages
+                ? SendResult.BACK_PRESSURED // until the next tick has moved the buffers
+                : peer.route.stream(streamKind).send(buffer, offset, length);
         if (result == SendResult.QUEUED) {
             counters.onSent(length);
             load.add(length);

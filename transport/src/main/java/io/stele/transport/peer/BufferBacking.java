@@ -33,6 +33,9 @@ final class BufferBacking {
 
     static final int RESERVE_BYTES = 256 * 1024;
 
+    /** A longer frame may reach beyond what is left of the reserve. */
+    static final int RESERVED_FRAME_BYTES = RESERVE_BYTES / 2;
+
     /** A multiple of every page size. */
     private static final int STEP_BYTES = 64 * 1024;
 
@@ -70,16 +73,6 @@ final class BufferBacking {
             Path file = PeerDriver.buffersIn(context.directory).resolve(kind).resolve(id + ".logbuffer");
             buffers.add(new Buffer(file, termLength, position, neededFrom, ahead));
         }
-    }
-
-    /** Whether a stream is new, or has moved into its reserve since the last tick. */
-    boolean needsSpace() {
-        for (int i = 0; i < buffers.size(); i++) {
-            if ((buffers.get(i).position.getAsLong() & -STEP_BYTES) != buffers.get(i).reservedAt) {
-                return true;
-            }
-        }
-        return false;
     }
 
     void onTick(int peerCount) {

@@ -11,6 +11,7 @@ import io.aeron.exceptions.StorageSpaceException;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.stele.transport.PrivateFiles;
 import io.stele.transport.platform.MountTable;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -337,8 +339,8 @@ final class PeerDriver implements AutoCloseable {
     }
 
     /** Writing to a sparse buffer on a full file system would stop the process. */
-    boolean isLowOnSpace() {
-        return driver.context().aeronDirectory().getUsableSpace() < 2 * FREE_BYTES_MIN;
+    boolean isLowOnSpace(ToLongFunction<File> freeBytes) {
+        return freeBytes.applyAsLong(driver.context().aeronDirectory()) < 2 * FREE_BYTES_MIN;
     }
 
     @Override

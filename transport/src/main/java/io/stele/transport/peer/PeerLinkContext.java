@@ -2,12 +2,14 @@ package io.stele.transport.peer;
 
 import io.stele.transport.platform.SparseFiles;
 import io.stele.transport.platform.UdpOffload;
+import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -38,6 +40,7 @@ public final class PeerLinkContext {
 
     long timeoutNs = TimeUnit.SECONDS.toNanos(10); // tests lower it
     int backingPeriodTicks = BufferBacking.PERIOD_TICKS; // tests lower it
+    ToLongFunction<File> freeBytes = File::getUsableSpace;
     SparseFiles sparseFiles = SparseFiles.NONE;
     Consumer<String> log = line -> {};
     Consumer<String> info = line -> {};

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +40,7 @@ final class BufferBackingTest {
     private final Pages pages = new Pages();
     private final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
     private long skippedNs;
+    private long freeBytes = Long.MAX_VALUE;
     private AeronPeerLink sender;
     private AeronPeerLink receiver;
     private UdpTap tap;
@@ -53,12 +56,7 @@ final class BufferBackingTest {
         try (AeronPeerLink one = open(1, ports[0]);
                 AeronPeerLink two = open(2, ports[1]);
                 UdpTap relay = new UdpTap(ports[2], ports[1])) {
-            sender = one;
-            receiver = two;
-            tap = relay;
-            sender.addPeer(2, new PeerAddress(HOST, ports[2]));
-            receiver.addPeer(1, new PeerAddress(HOST, ports[0]));
-            until(() -> sender.isConnected(2) && receiver.isHeard(1));
+            connect(one, two, relay, ports);
             Random losses = new Random(seed);
             tap.lose(() -> losses.nextInt(300) == 0);
 
@@ -79,6 +77,35 @@ final class BufferBackingTest {
             assertEquals(0, receiver.counters().streamResets());
             assertEquals(4, pages.countFreedOver(RING_BYTES * 3 / 4), "both ends of both bulk streams");
         }
+    }
+
+    /** Such a frame touches pages beyond the reserve, which stops the process if there are none. */
+    @Test
+    void shouldHoldALongFrameBackUntilTheBuffersHaveLeftFullSharedMemory() throws IOException {
+        int[] ports = FreePorts.find(3);
+        try (AeronPeerLink one = open(1, ports[0]);
+                AeronPeerLink two = open(2, ports[1]);
+                UdpTap relay = new UdpTap(ports[2], ports[1])) {
+            connect(one, two, relay, ports);
+            tick();
+            freeBytes = 0;
+
+            UnsafeBuffer frame = new UnsafeBuffer(new byte[BufferBacking.RESERVE_BYTES]);
+            assertEquals(SendResult.BACK_PRESSURED, sender.send(2, StreamKind.BULK, frame, 0, frame.capacity()));
+            tick();
+
+            assertTrue(Files.isDirectory(directory.resolve("disk-1")), "the sender has moved");
+            assertTrue(Files.isDirectory(directory.resolve("disk-2")), "the idle receiver has moved");
+        }
+    }
+
+    private void connect(AeronPeerLink one, AeronPeerLink two, UdpTap relay, int[] ports) throws IOException {
+        sender = one;
+        receiver = two;
+        tap = relay;
+        sender.addPeer(2, new PeerAddress(HOST, ports[2]));
+        receiver.addPeer(1, new PeerAddress(HOST, ports[0]));
+        until(() -> sender.isConnected(2) && receiver.isHeard(1));
     }
 
     private void tick() throws IOException {
@@ -115,6 +142,8 @@ final class BufferBackingTest {
         context.livenessNs = TimeUnit.MINUTES.toNanos(3);
         context.timeoutNs = TimeUnit.HOURS.toNanos(1);
         context.backingPeriodTicks = 1;
+        context.freeBytes = buffers -> freeBytes;
+        context.fallbackDirectory = directory.resolve("disk-" + memberId);
         return new AeronPeerLink(context);
     }
 
