@@ -31,6 +31,9 @@ public final class FeatureLevel {
     /** Peers with TLS encrypt datagrams instead of frames, and bundle packets. */
     public static final int ENCRYPTED_DATAGRAMS = 4;
 
+    /** Only memory limits the outlines that a follower expands at once. An older one aborts those beyond 1,024. */
+    public static final int MANY_OUTLINES = 4;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

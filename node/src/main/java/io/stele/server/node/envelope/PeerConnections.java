@@ -1,5 +1,6 @@
 package io.stele.server.node.envelope;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.server.node.member.Peers;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
@@ -120,6 +121,12 @@ public final class PeerConnections implements ClientLink {
         return isPeer(connectionId)
                 && expanding.get((int) (connectionId >>> PEER_SHIFT) & PEER_MASK)
                 && REPLY_HEADER_LENGTH + length <= peers.frameLengthMax();
+    }
+
+    /** Whether a whole burst of replies may be sent as outlines. */
+    public boolean takesManyOutlines(long connectionId) {
+        return takesOutline(connectionId, 0)
+                && peers.featureLevel(forwardedBy(connectionId)) >= FeatureLevel.MANY_OUTLINES;
     }
 
     @Override

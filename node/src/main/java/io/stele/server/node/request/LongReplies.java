@@ -247,7 +247,7 @@ final class LongReplies {
 
     private boolean mayBeBehind(long connectionId, int length, long nowNs) {
         return responder.isBackPressured(connectionId)
-                || (connections.takesOutline(connectionId, 0) && !forwardedBudget.take(length, nowNs));
+                || (connections.takesManyOutlines(connectionId) && !forwardedBudget.take(length, nowNs));
     }
 
     /** Sends the reply in the responder's encoder, which the state machine may have cut. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.AuthRequests;
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
@@ -162,10 +163,24 @@ final class ForwardedRequestsTest {
     /** Whole replies would reach the follower faster than its clients read them, and close their connection. */
     @Test
     void shouldSendOutlinesOnceABurstOfRepliesHasUsedItsBudget() {
+        long bytes = bytesSentForTwoBudgetsOfReplies(FeatureLevel.CURRENT);
+
+        assertTrue(bytes < ForwardedReplyBudget.BYTES_PER_SECOND * 1.1, bytes + " bytes");
+    }
+
+    /** 0.5.0, which has feature level 3, aborts the replies beyond 1,024 open outlines. */
+    @Test
+    void shouldSendABurstOfRepliesWholeToAnOlderFollower() {
+        long bytes = bytesSentForTwoBudgetsOfReplies(3);
+
+        assertTrue(bytes > ForwardedReplyBudget.BYTES_PER_SECOND * 1.9, bytes + " bytes");
+    }
+
+    private static long bytesSentForTwoBudgetsOfReplies(int featureLevel) {
         String value = "v".repeat(20_000);
         int count = 2 * ForwardedReplyBudget.BYTES_PER_SECOND / value.length();
         NarrowStream stream = new NarrowStream();
-        try (SimCluster cluster = new SimCluster(3, stream)) {
+        try (SimCluster cluster = new SimCluster(3, stream, 0, member -> member.featureLevelMax = featureLevel)) {
             Member follower = cluster.follower();
             for (int i = 0; i < count; i++) {
                 assertEquals("ok", follower.putNow("key" + i, value + i));
@@ -187,7 +202,7 @@ final class ForwardedRequestsTest {
                 keys.add(pair.key());
             }
             assertEquals(count, keys.size());
-            assertTrue(stream.sentBytes < ForwardedReplyBudget.BYTES_PER_SECOND * 1.1, stream.sentBytes + " bytes");
+            return stream.sentBytes;
         }
     }
 
