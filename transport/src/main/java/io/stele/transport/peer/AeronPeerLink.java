@@ -86,6 +86,7 @@ public final class AeronPeerLink implements PeerLink {
     private long nextLaunchNs;
     private long nextFilesCheckNs;
     private long unreportedBytes;
+    private long bytesSinceSpaceCheck;
     private int streamsOpened;
 
     /**
@@ -518,8 +519,17 @@ public final class AeronPeerLink implements PeerLink {
         return launchAgain();
     }
 
+    private boolean mayLackPages(int frameLength) {
+        bytesSinceSpaceCheck += frameLength;
+        return bytesSinceSpaceCheck > BufferBacking.RESERVED_FRAME_BYTES && mustMoveToDisk();
+    }
+
     private boolean mustMoveToDisk() {
-        return canMoveToDisk() && driver != null && driver.isLowOnSpace(context.freeBytes);
+        boolean isLow = canMoveToDisk() && driver != null && driver.isLowOnSpace(context.freeBytes);
+        if (!isLow) {
+            bytesSinceSpaceCheck = 0;
+        }
+        return isLow;
     }
 
     private boolean canMoveToDisk() {
@@ -550,8 +560,7 @@ public final class AeronPeerLink implements PeerLink {
         if (isClosed || peer == null || length > context.frameLengthMax) {
             return SendResult.CLOSED;
         }
-        boolean mayLackPages = length > BufferBacking.RESERVED_FRAME_BYTES && mustMoveToDisk();
-        int result = mayLackPages
+        int result = mayLackPages(length)
                 ? SendResult.BACK_PRESSURED // until the next tick has moved the buffers
                 : peer.route.stream(streamKind).send(buffer, offset, length);
         if (result == SendResult.QUEUED) {

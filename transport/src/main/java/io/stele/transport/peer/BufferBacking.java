@@ -33,7 +33,7 @@ final class BufferBacking {
 
     static final int RESERVE_BYTES = 256 * 1024;
 
-    /** A longer frame may reach beyond what is left of the reserve. */
+    /** Frames of more bytes than this, taken together, may reach beyond what is left of the reserve. */
     static final int RESERVED_FRAME_BYTES = RESERVE_BYTES / 2;
 
     /** A multiple of every page size. */

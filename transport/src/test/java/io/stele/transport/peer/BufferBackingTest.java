@@ -24,7 +24,6 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,9 +78,10 @@ final class BufferBackingTest {
         }
     }
 
-    /** Such a frame touches pages beyond the reserve, which stops the process if there are none. */
-    @Test
-    void shouldHoldALongFrameBackUntilTheBuffersHaveLeftFullSharedMemory() throws IOException {
+    /** Touching a page beyond the reserve stops the process if the file system has none left. */
+    @ParameterizedTest
+    @ValueSource(ints = {1000, 20_000, 100_000, BufferBacking.RESERVE_BYTES})
+    void shouldSendNoMoreThanTheReserveUntilTheBuffersHaveLeftFullSharedMemory(int length) throws IOException {
         int[] ports = FreePorts.find(3);
         try (AeronPeerLink one = open(1, ports[0]);
                 AeronPeerLink two = open(2, ports[1]);
@@ -90,7 +90,11 @@ final class BufferBackingTest {
             tick();
             freeBytes = 0;
 
-            UnsafeBuffer frame = new UnsafeBuffer(new byte[BufferBacking.RESERVE_BYTES]);
+            UnsafeBuffer frame = new UnsafeBuffer(new byte[length]);
+            for (int i = 0; i < BufferBacking.RESERVE_BYTES / 2 / length; i++) {
+                assertEquals(SendResult.QUEUED, sender.send(2, StreamKind.BULK, frame, 0, length));
+                inFlight.add(frame.byteArray());
+            }
             assertEquals(SendResult.BACK_PRESSURED, sender.send(2, StreamKind.BULK, frame, 0, frame.capacity()));
             tick();
 
