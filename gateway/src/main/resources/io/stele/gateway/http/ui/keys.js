@@ -5,7 +5,7 @@ import {badge, byId, code, describe, element, failure, fill, note, table} from '
 import {clock} from './format.js';
 import {KeyDetail} from './key.js';
 import {follow, keepCurrent} from './live.js';
-import {isLockKey, leaseName, readQueue, renderQueue} from './locks.js';
+import {isLockKey, likeliestContender, readQueue, renderQueue} from './locks.js';
 import {link, url} from './route.js';
 import {user} from './session.js';
 import {Store} from './store.js';
@@ -121,7 +121,7 @@ export class KeysView {
   async #renderPrefix() {
     const [first] = await this.#store.keys(this.#prefix, this.#prefix, 1);
     // The first key may belong to a subdirectory, or be no contender.
-    const key = this.#tree?.rows.find(row => !row.isDirectory && leaseName(row.path))?.path ?? first?.key;
+    const key = likeliestContender(this.#tree?.rows.map(row => row.path) ?? []) ?? first?.key;
     const [pair] = key ? (await this.#store.keysWithLeases([key, `${key}\0`], 1)).pairs : [];
     const queue = pair && isLockKey(pair) && await readQueue(this.#store, pair.key);
     return [

@@ -13,7 +13,11 @@ const PREVIEWS_MAX = 200;
 const previews = new Map();
 
 /** The lease that a contender with this key would have, in hexadecimal. */
-export const leaseName = key => /\/(-?[\da-f]+)(-[\da-f]+)?$/.exec(key)?.[1];
+const leaseName = key => /\/(-?[\da-f]{1,16})(-[\da-f]+)?$/.exec(key)?.[1];
+
+/** Names such as `1` and `2026-12` are hexadecimal too, but shorter than the lease IDs that a server chooses. */
+export const likeliestContender = keys =>
+  keys.filter(leaseName).sort((a, b) => leaseName(b).length - leaseName(a).length)[0];
 
 export function isLockKey({key, lease}) {
   const name = leaseName(key);
