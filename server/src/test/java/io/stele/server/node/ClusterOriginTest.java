@@ -17,6 +17,7 @@ import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
@@ -144,6 +145,58 @@ final class ClusterOriginTest {
             member.featureLevel = NEW;
             member.restart();
             assertEquals("v", member.getNow("old", false));
+        }
+    }
+
+    /** It ran an older release, but met no peer before the others bootstrapped the cluster. */
+    @ParameterizedTest
+    @ValueSource(strings = {"pages", "wal.*", "pages|wal.*"})
+    void shouldAdmitAMemberThatWasDamagedBeforeItsFirstTerm(String damagedFiles) {
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevel = OLD);
+        cluster.expectsFences = true;
+        Member late = cluster.members.get(0);
+        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(member -> replaceDisk(member, new SimDisk()));
+        late.start();
+        cluster.rounds(100);
+        late.stop();
+        cluster.members.forEach(member -> member.featureLevel = NEW);
+        cluster.others(late).forEach(Member::start);
+        assertEquals("ok", cluster.leader().putNow("new", "v"));
+
+        damage(late, damagedFiles);
+        late.start();
+
+        cluster.untilReady(late);
+        assertEquals("v", late.getNow("new", false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pages", "wal.*", "pages|wal.*"})
+    void shouldKeepADamagedSurvivorApartFromEmptiedMembers(String damagedFiles) {
+        start(member -> member.featureLevel = OLD);
+        cluster.expectsFences = true;
+        Member survivor = cluster.leader();
+        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(member -> member.featureLevel = NEW);
+        startOn(cluster.others(survivor), List.of(new SimDisk(), new SimDisk()));
+        assertEquals("ok", cluster.leader().putNow("new", "v"));
+
+        damage(survivor, damagedFiles);
+        survivor.start();
+        cluster.rounds(5000);
+
+        assertTrue(origin(survivor).isLegacy());
+        assertEquals(0, survivor.node.raft().leaderId());
+    }
+
+    private static void damage(Member member, String filePattern) {
+        for (String name : member.disk.names()) {
+            if (name.matches(filePattern)) {
+                byte[] bytes = member.disk.bytes(name);
+                Arrays.fill(bytes, (byte) 0x55);
+                member.disk.replace(name, bytes);
+            }
         }
     }
 

@@ -182,9 +182,9 @@ public final class OriginCheck {
         return metadata.featureLevel() < FeatureLevel.CLUSTER_ORIGIN;
     }
 
-    /** Whether this member has, or has lost, log entries. */
+    /** Whether this member has, or has lost, log entries. Damage before its first term cannot have cost it any. */
     boolean hasHistory() {
-        return raft.lastIndex() > 0 || metadata.isFenced() || metadata.hasVoteFloor();
+        return raft.lastIndex() > 0 || (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
     }
 
     /** Whether this member could be rolled back to an older release, and its peers would then not recognize it. */
