@@ -45,9 +45,12 @@ public final class LeaseClock {
         return TimeUnit.NANOSECONDS.toMillis(ranNs);
     }
 
-    /** The clock plus the time since it last advanced, which counts unless it turns out to be a pause. */
+    /**
+     * The clock plus as much of the time since it last advanced as may still count: one gap up to a poll that it has
+     * not been given yet, and one after that poll. The rest is a pause, which must not be added to a TTL.
+     */
     public long nowMs(long nowNs) {
-        return TimeUnit.NANOSECONDS.toMillis(ranNs + Math.max(nowNs - lastNs, 0));
+        return TimeUnit.NANOSECONDS.toMillis(ranNs + Math.min(Math.max(nowNs - lastNs, 0), 2 * gapNs));
     }
 
     /** Identifies the last pause, for {@link #confirm}. */

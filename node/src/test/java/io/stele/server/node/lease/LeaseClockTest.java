@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class LeaseClockTest {
@@ -33,6 +34,29 @@ class LeaseClockTest {
         assertEquals(140, clock.nowMs(135 * MS));
         assertEquals(50, clock.nowMs());
         assertEquals(50, clock.nowMs(30 * MS));
+    }
+
+    /** As in a duty cycle: clients are polled, a TTL starts, and only then the clock is given the time of the poll. */
+    @Test
+    void shouldNeitherShortenATtlNorAddAPauseToIt() {
+        Random random = new Random(1);
+        long polledMs = 0;
+        for (int cycle = 0; cycle < 10_000; cycle++) {
+            long renewedMs = polledMs + delayMs(random);
+            long startMs = clock.nowMs(renewedMs * MS);
+            clock.advance(polledMs * MS);
+            polledMs = renewedMs + delayMs(random);
+            clock.advance(polledMs * MS);
+
+            long ageMs = clock.nowMs() - startMs;
+            assertTrue(ageMs <= polledMs - renewedMs, "seed 1, cycle " + cycle + ": aged by " + ageMs);
+            assertTrue(ageMs >= -200, "seed 1, cycle " + cycle + ": lengthened by " + -ageMs);
+            polledMs += delayMs(random);
+        }
+    }
+
+    private static long delayMs(Random random) {
+        return random.nextInt(random.nextInt(5) == 0 ? 60_000 : 120);
     }
 
     @Test
