@@ -23,6 +23,9 @@ final class ElectionTimer {
     /** The same bound while the member only waits, where too high an estimate would delay a failover. */
     private static final int IDLE_ROUND_TRIP_MAX = 2;
 
+    /** In configured timeouts. A save during which the disk hung says nothing about a rival's. */
+    private static final long SAVE_MAX = 32;
+
     /** What the member waits for. */
     private enum Wait {
         NOTHING,
@@ -36,9 +39,13 @@ final class ElectionTimer {
     private final Jitter jitter;
     private int elapsed;
     private int drawn;
-    private int deferredUntil;
+    private long deferredUntil;
     private int roundTripTicks;
     private int saveTicks;
+
+    /** The longest save since this member last knew a leader. */
+    private int longestSaveTicks;
+
     private int votesWithoutLeader;
     private Wait wait;
 
@@ -64,6 +71,7 @@ final class ElectionTimer {
     void tick(boolean isSaving) {
         if (isSaving) {
             saveTicks = Math.min(saveTicks + 1, Limits.ELECTION_TICKS_MAX);
+            longestSaveTicks = Math.max(longestSaveTicks, saveTicks);
         } else if (elapsed < Integer.MAX_VALUE) {
             elapsed++;
         }
@@ -73,6 +81,7 @@ final class ElectionTimer {
     void onLeader() {
         restart(Wait.HEARTBEAT);
         votesWithoutLeader = 0;
+        longestSaveTicks = 0;
     }
 
     /** The leader's process appears to have exited, so a single missed heartbeat starts an election. */
@@ -97,9 +106,13 @@ final class ElectionTimer {
         }
     }
 
-    /** Delays the campaign after granting a pre-vote. The delay is short, so that a rival cannot block it. */
+    /**
+     * Delays the campaign after granting a pre-vote. The rival is silent while it saves its vote, and a campaign in
+     * that time would split the votes. Only the first delay allows for a save, so that a rival cannot block campaigns.
+     */
     void defer() {
-        deferredUntil = elapsed + config.electionTicks() / 2;
+        long silentTicks = deferredUntil == 0 ? Math.min(longestSaveTicks, SAVE_MAX * config.electionTicks()) : 0;
+        deferredUntil = Math.max(deferredUntil, elapsed + silentTicks + config.electionTicks() / 2);
     }
 
     void roundTripTicks(long ticks) {

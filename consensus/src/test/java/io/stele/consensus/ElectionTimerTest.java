@@ -1,0 +1,66 @@
+package io.stele.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** How long a member that has granted a pre-vote waits before its own campaign. */
+final class ElectionTimerTest {
+    private final RaftConfig config = Cluster.config(1);
+    private final int timeout = config.electionTicks();
+    private final ElectionTimer timer = new ElectionTimer(config, new Jitter(1));
+
+    @Test
+    void shouldGiveARivalTheTimeOfTheLongestSave() {
+        failElection(20 * timeout);
+        failElection(1);
+        timer.defer();
+        timer.defer();
+
+        assertEquals(20 * timeout + timeout / 2, ticksUntilDue());
+    }
+
+    @Test
+    void shouldGiveThatTimeOnlyOnce() {
+        failElection(20 * timeout);
+        timer.defer();
+        ticksUntilDue();
+        timer.defer();
+
+        assertEquals(timeout / 2, ticksUntilDue());
+    }
+
+    @Test
+    void shouldNotWaitAsLongAsADiskHung() {
+        failElection(1000 * timeout);
+        timer.defer();
+
+        assertTrue(ticksUntilDue() < 33 * timeout);
+    }
+
+    @Test
+    void shouldForgetSavesOnceThereIsALeader() {
+        failElection(20 * timeout);
+        timer.onLeader();
+        timer.defer();
+
+        assertTrue(ticksUntilDue() < 2 * timeout);
+    }
+
+    private void failElection(int saveTicks) {
+        timer.onVote();
+        for (int i = 0; i < saveTicks; i++) {
+            timer.tick(true);
+        }
+        timer.reset();
+    }
+
+    private int ticksUntilDue() {
+        int ticks = 0;
+        for (; !timer.isDue(); ticks++) {
+            timer.tick(false);
+        }
+        return ticks;
+    }
+}
