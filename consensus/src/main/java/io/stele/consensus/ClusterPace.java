@@ -40,9 +40,12 @@ final class ClusterPace {
         return timeoutTicks(member, 0);
     }
 
-    /** For one step of a leadership transfer, which also waits for the target's disk. */
+    /**
+     * For one step of a leadership transfer, which also waits for the target's disk. Writes and lease expiry stop
+     * meanwhile, so an fsync of the target counts as one election timeout at most, unless the quorum is as slow.
+     */
     long transferTimeoutTicks(Progress target) {
-        return timeoutTicks(target, target.syncTicks());
+        return timeoutTicks(target, Math.min(target.syncTicks(), raft.config().electionTicks()));
     }
 
     private long timeoutTicks(Progress member, long syncTicksMin) {

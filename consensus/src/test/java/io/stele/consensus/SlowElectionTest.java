@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.TimedCluster.Pace;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,25 @@ final class SlowElectionTest {
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }
+        }
+    }
+
+    @Test
+    void shouldSoonGiveUpATransferToTheOnlySlowMember() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            TimedCluster timed = new TimedCluster(3, seed, new Pace(1_000, 3_000, 0));
+            timed.awaitLeader(2000);
+            Raft leader = timed.cluster().leader().raft();
+            long target = leader.memberId() % 3 + 1;
+            timed.run(500);
+            timed.slowDown(id -> id == target ? 3_000_000 : 0, id -> 0);
+            timed.run(500);
+
+            leader.transferLeadership(target);
+            assertTrue(leader.isTransferring(), "seed " + seed);
+            timed.run(1500);
+
+            assertTrue(leader.isLeader() && !leader.isTransferring(), "seed " + seed);
         }
     }
 
