@@ -38,6 +38,10 @@ final class Administrator {
     private final PromotionCheck promotions;
     private final int place;
     private final List<SimMember> retiring = new ArrayList<>();
+
+    /** The retiring members whose removal has left a single voter. */
+    private final List<SimMember> lastPeers = new ArrayList<>();
+
     private long correlationId = FIRST_CORRELATION_ID;
     private long nextActionNs;
     private SimMember member;
@@ -108,6 +112,9 @@ final class Administrator {
             boolean isRemoved = table.wasRemoved(each.memberId()) && !membership.contains(each.memberId());
             if (isRemoved && !retiring.contains(each)) {
                 retiring.add(each);
+                if (membership.voterCount() == 1) {
+                    lastPeers.add(each);
+                }
                 world.scheduler.once(world.time.nanoTime() + RETIREMENT_NS, () -> retire(each));
             }
         }
@@ -144,8 +151,14 @@ final class Administrator {
         return !knows;
     }
 
+    /** Whether {@link #mustWait} cannot see the removal, because the last voter is down or has yet to replay it. */
+    private boolean isRemovalHidden(SimMember removed) {
+        MemberTable table = table();
+        return lastPeers.contains(removed) && (table == null || !table.wasRemoved(removed.memberId()));
+    }
+
     private void retire(SimMember removed) {
-        if (!removed.isGone && mustWait()) {
+        if (!removed.isGone && (mustWait() || isRemovalHidden(removed))) {
             world.scheduler.once(world.time.nanoTime() + LOOK_NS, () -> retire(removed));
         } else if (!removed.isGone) {
             world.log(removed + ": removed and stopped");
