@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SimEncryption {
     private static final long REKEY_AGE_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** As in {@link KeyRenewal}, a member dials again only when its exchange has ended or has taken this long. */
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
     /** Carries a step of an exchange to the process that runs as a member, or loses it. */
     public interface Dialer {
@@ -48,8 +52,21 @@ public final class SimEncryption {
         }
     }
 
+    /** One exchange. Its request is repeated, as TCP would do, but each process acts on it only once. */
+    private static final class Connection {
+        private final KeyOffer offer;
+        private final long openedNs;
+        private final Map<SimEncryption, KeyExchange.Response> responses = new HashMap<>();
+
+        Connection(KeyOffer offer, long openedNs) {
+            this.offer = offer;
+            this.openedNs = openedNs;
+        }
+    }
+
     private static final class Peer {
         private final PeerKeys keys;
+        private Connection connection;
         private long dialledNs;
 
         Peer(PeerKeys keys, long dialledNs) {
@@ -119,29 +136,39 @@ public final class SimEncryption {
         long nowNs = clock.nanoTime();
         peers.forEach((memberId, peer) -> {
             peer.keys.update(nowNs);
-            if (nowNs - peer.dialledNs >= RETRY_NS && peer.keys.needsExchange(nowNs)) {
+            if (peer.connection != null && nowNs - peer.connection.openedNs >= TIMEOUT_NS) {
+                peer.connection = null;
+            }
+            if (nowNs - peer.dialledNs >= RETRY_NS && (peer.connection != null || peer.keys.needsExchange(nowNs))) {
                 peer.dialledNs = nowNs;
-                KeyOffer offer = exchange.newOffer(memberId, peer.keys);
-                dialer.send(memberId, listener -> listener.onRequest(this, offer));
+                if (peer.connection == null) {
+                    peer.connection = new Connection(exchange.newOffer(memberId, peer.keys), nowNs);
+                }
+                Connection connection = peer.connection;
+                dialer.send(memberId, listener -> listener.onRequest(this, connection));
             }
         });
     }
 
-    private void onRequest(SimEncryption from, KeyOffer offer) {
-        KeyExchange.Response response = exchange.respond(offer.bytes(), List.of());
+    private void onRequest(SimEncryption from, Connection connection) {
+        KeyOffer offer = connection.offer;
+        KeyExchange.Response response =
+                connection.responses.computeIfAbsent(this, process -> exchange.respond(offer.bytes(), List.of()));
         dialer.send(offer.sender(), process -> {
             if (process.equals(from)) { // a connection does not outlive its process
-                from.onResponse(this, offer, response);
+                from.onResponse(this, connection, response);
             }
         });
     }
 
-    private void onResponse(SimEncryption from, KeyOffer own, KeyExchange.Response response) {
+    private void onResponse(SimEncryption from, Connection connection, KeyExchange.Response response) {
+        KeyOffer own = connection.offer;
         Peer peer = peers.get(own.receiver());
         byte[] bytes = response.bytes().array();
-        if (peer == null) {
+        if (peer == null || !connection.equals(peer.connection)) {
             return;
         }
+        peer.connection = null;
         try {
             exchange.complete(own, Arrays.copyOfRange(bytes, 1, bytes.length), List.of(), peer.keys);
         } catch (IOException refusal) {
