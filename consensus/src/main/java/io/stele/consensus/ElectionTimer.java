@@ -40,6 +40,8 @@ final class ElectionTimer {
     private int elapsed;
     private int drawn;
     private long deferredUntil;
+    private long awaitedRivalId;
+    private int awaitedSince;
     private int roundTripTicks;
     private int saveTicks;
 
@@ -108,11 +110,17 @@ final class ElectionTimer {
 
     /**
      * Delays the campaign after granting a pre-vote. The rival is silent while it saves its vote, and a campaign in
-     * that time would split the votes. Only the first delay allows for a save, so that a rival cannot block campaigns.
+     * that time would split the votes. Only the first rival gets that time, so that rivals cannot block campaigns.
      */
-    void defer() {
-        long silentTicks = deferredUntil == 0 ? Math.min(longestSaveTicks, SAVE_MAX * config.electionTicks()) : 0;
-        deferredUntil = Math.max(deferredUntil, elapsed + silentTicks + config.electionTicks() / 2);
+    void defer(long rivalId) {
+        if (deferredUntil == 0) {
+            awaitedRivalId = rivalId;
+            awaitedSince = elapsed;
+        } else if (rivalId == awaitedRivalId && elapsed - awaitedSince > baseTicks()) {
+            awaitedRivalId = 0; // it still asks, so it is not saving
+        }
+        long savedAt = awaitedSince + Math.min(longestSaveTicks, SAVE_MAX * config.electionTicks());
+        deferredUntil = Math.max(elapsed, awaitedRivalId == 0 ? 0 : savedAt) + config.electionTicks() / 2;
     }
 
     void roundTripTicks(long ticks) {

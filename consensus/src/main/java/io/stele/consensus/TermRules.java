@@ -102,7 +102,7 @@ final class TermRules {
             abandonPreVote();
         }
         if (grants && preVote) {
-            timer.defer();
+            timer.defer(message.from());
         } else if (grants) {
             raft.voteFor(message.from());
         } else if (preVote && free) {

@@ -15,8 +15,8 @@ final class ElectionTimerTest {
     void shouldGiveARivalTheTimeOfTheLongestSave() {
         failElection(20 * timeout);
         failElection(1);
-        timer.defer();
-        timer.defer();
+        timer.defer(2);
+        timer.defer(2);
 
         assertEquals(20 * timeout + timeout / 2, ticksUntilDue());
     }
@@ -24,9 +24,21 @@ final class ElectionTimerTest {
     @Test
     void shouldGiveThatTimeOnlyOnce() {
         failElection(20 * timeout);
-        timer.defer();
+        timer.defer(2);
         ticksUntilDue();
-        timer.defer();
+        timer.defer(3);
+
+        assertEquals(timeout / 2, ticksUntilDue());
+    }
+
+    @Test
+    void shouldStopWaitingForARivalThatStillAsks() {
+        failElection(20 * timeout);
+        timer.defer(2);
+        for (int i = 0; i < 2 * timeout; i++) {
+            timer.tick(false);
+        }
+        timer.defer(2);
 
         assertEquals(timeout / 2, ticksUntilDue());
     }
@@ -34,7 +46,7 @@ final class ElectionTimerTest {
     @Test
     void shouldNotWaitAsLongAsADiskHung() {
         failElection(1000 * timeout);
-        timer.defer();
+        timer.defer(2);
 
         assertTrue(ticksUntilDue() < 33 * timeout);
     }
@@ -43,7 +55,7 @@ final class ElectionTimerTest {
     void shouldForgetSavesOnceThereIsALeader() {
         failElection(20 * timeout);
         timer.onLeader();
-        timer.defer();
+        timer.defer(2);
 
         assertTrue(ticksUntilDue() < 2 * timeout);
     }
