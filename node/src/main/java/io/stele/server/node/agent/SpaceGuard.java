@@ -41,6 +41,8 @@ public final class SpaceGuard {
         this.reserveBytes = reserveBytes;
         this.hasBallast = hasBallast;
         this.listener = listener;
+        // On a slow disk, a checkpoint can decide how much WAL to keep before the space agent has measured.
+        freeBytes = files.freeBytes();
     }
 
     /** As last measured; any thread. */
