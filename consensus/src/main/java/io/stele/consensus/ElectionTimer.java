@@ -13,6 +13,9 @@ package io.stele.consensus;
  *
  * <p>The timer stands still while the term and vote are being saved. Failed pre-votes do not lengthen it, so a cluster
  * that was without a quorum for long elects as quickly as any other.
+ *
+ * <p>A member waits for the saves of others only while one of them reports that it is saving. Otherwise the voter that
+ * it waits for has stopped or is cut off.
  */
 final class ElectionTimer {
     private static final int DOUBLINGS_MAX = 2;
@@ -25,6 +28,9 @@ final class ElectionTimer {
 
     /** In configured timeouts. A save during which the disk hung says nothing about a rival's. */
     private static final long SAVE_MAX = 32;
+
+    /** A saving voter reports once in a configured timeout. This many reports in a row may be lost. */
+    private static final long LOST_REPORTS_MAX = 4;
 
     /** What the member waits for. */
     private enum Wait {
@@ -42,6 +48,7 @@ final class ElectionTimer {
     private long deferredUntil;
     private long awaitedRivalId;
     private int awaitedSince;
+    private int saveReportedAt;
     private int roundTripTicks;
     private int saveTicks;
 
@@ -66,6 +73,8 @@ final class ElectionTimer {
     private void restart(Wait next) {
         elapsed = 0;
         deferredUntil = 0;
+        awaitedRivalId = 0;
+        saveReportedAt = 0;
         saveTicks = 0;
         wait = next;
     }
@@ -109,18 +118,23 @@ final class ElectionTimer {
     }
 
     /**
-     * Delays the campaign after granting a pre-vote. The rival is silent while it saves its vote, and a campaign in
-     * that time would split the votes. Only the first rival gets that time, so that rivals cannot block campaigns.
+     * Delays the campaign after granting a pre-vote. The rival asks for no votes until it has saved its own, and a
+     * campaign meanwhile would split them. Only the first rival gets that time, so that rivals cannot block campaigns.
      */
     void defer(long rivalId) {
         if (deferredUntil == 0) {
             awaitedRivalId = rivalId;
             awaitedSince = elapsed;
+            saveReportedAt = elapsed;
         } else if (rivalId == awaitedRivalId && elapsed - awaitedSince > baseTicks()) {
             awaitedRivalId = 0; // it still asks, so it is not saving
         }
-        long savedAt = awaitedSince + Math.min(longestSaveTicks, SAVE_MAX * config.electionTicks());
-        deferredUntil = Math.max(elapsed, awaitedRivalId == 0 ? 0 : savedAt) + config.electionTicks() / 2;
+        deferredUntil = (long) elapsed + config.electionTicks() / 2;
+    }
+
+    /** Another voter is still saving its term or vote. */
+    void onSaveReport() {
+        saveReportedAt = elapsed;
     }
 
     void roundTripTicks(long ticks) {
@@ -141,7 +155,18 @@ final class ElectionTimer {
     }
 
     boolean isDue() {
-        return elapsed >= Math.max(deferredUntil, timeoutTicks());
+        return elapsed >= Math.max(deferredUntil, timeoutTicks()) && !awaitsSave();
+    }
+
+    /** This member's own saves bound the wait, because a voter whose disk hangs reports for ever. */
+    private boolean awaitsSave() {
+        long electionTicks = config.electionTicks();
+        if (elapsed - saveReportedAt >= LOST_REPORTS_MAX * electionTicks + drawn + roundTripTicks) {
+            return false;
+        }
+        long rivalTicks = Math.min(longestSaveTicks, SAVE_MAX * electionTicks) + electionTicks / 2;
+        return (awaitsOutcome() && elapsed < timeoutTicks() + saveTicks * 3L / 2)
+                || (awaitedRivalId != 0 && elapsed - awaitedSince < rivalTicks);
     }
 
     private long timeoutTicks() {
@@ -150,8 +175,7 @@ final class ElectionTimer {
             case NOTHING -> drawn;
             case HEARTBEAT, PRE_VOTES -> timeout;
             case HEARTBEAT_OF_STOPPED_LEADER -> config.heartbeatTicks() + 1L;
-            case OUTCOME ->
-                timeout + saveTicks * 3L / 2 + ((1L << (votesWithoutLeader - 1)) - 1) * config.electionTicks();
+            case OUTCOME -> timeout + ((1L << (votesWithoutLeader - 1)) - 1) * config.electionTicks();
         };
     }
 

@@ -21,6 +21,7 @@ final class FollowerRole {
     private long matched; // the last index known to match the log of this term's leader
     private long acked;
     private boolean wantsAck;
+    private long savingTicks;
 
     FollowerRole(RaftState raft) {
         this.raft = raft;
@@ -51,7 +52,11 @@ final class FollowerRole {
     void tick() {
         boolean isSaving = !raft.outbox().isHardStateDurable();
         timer.tick(isSaving);
+        savingTicks = isSaving ? savingTicks + 1 : 0;
         if (isSaving) {
+            if (savingTicks % config.electionTicks() == 0 && raft.leaderId() == 0) {
+                raft.outbox().reportSave();
+            }
             return;
         }
         reads.repeatIfBegunBy(raft.ticks() - timer.baseTicks());

@@ -11,6 +11,10 @@ final class Inbox {
     }
 
     void step(Message message) {
+        if (message.isSaveReport()) {
+            raft.timer().onSaveReport();
+            return;
+        }
         if (!termRules.admit(message)) {
             return;
         }

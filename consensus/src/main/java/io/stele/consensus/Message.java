@@ -25,6 +25,9 @@ import org.agrona.DirectBuffer;
  *
  * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link ElectionPriority#LOW}.
  *
+ * <p>Round 1 in a PRE_VOTE_REPLY makes it a save report. Its term is always 1, because the sender's is not durable.
+ * Releases up to 0.5.0 ignore it from term 2 on, and before that take it for a granted pre-vote, which binds nobody.
+ *
  * <p>Hint 1 in a HEARTBEAT_REPLY says that the member would not campaign, see {@link ElectionPriority#INELIGIBLE}.
  * Releases before 0.4.0 neither send nor read it. A higher hint is 2 plus a leader priority that is not the default,
  * which releases up to 0.5.0 ignore.
@@ -43,6 +46,7 @@ import org.agrona.DirectBuffer;
  */
 public final class Message {
     static final long LOW = 1;
+    static final long SAVING = 1;
 
     /** The hint of a HEARTBEAT_REPLY from a member that would not campaign. */
     static final long INELIGIBLE = 1;
@@ -207,6 +211,11 @@ public final class Message {
         if (type == MessageType.APPEND) {
             checkEntries();
         }
+    }
+
+    /** Whether the message says only that its sender is still saving a term or vote. */
+    boolean isSaveReport() {
+        return type == MessageType.PRE_VOTE_REPLY && round == SAVING;
     }
 
     private void checkEntries() {

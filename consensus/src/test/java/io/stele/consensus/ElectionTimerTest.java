@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** How long a member that has granted a pre-vote waits before its own campaign. */
+/** How long a member that has granted a pre-vote waits before its own campaign, while a voter reports a save. */
 final class ElectionTimerTest {
     private final RaftConfig config = Cluster.config(1);
     private final int timeout = config.electionTicks();
@@ -71,6 +71,7 @@ final class ElectionTimerTest {
     private int ticksUntilDue() {
         int ticks = 0;
         for (; !timer.isDue(); ticks++) {
+            timer.onSaveReport();
             timer.tick(false);
         }
         return ticks;

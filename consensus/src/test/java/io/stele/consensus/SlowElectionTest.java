@@ -44,6 +44,24 @@ final class SlowElectionTest {
         }
     }
 
+    /** Once the disks have recovered, the survivors do not wait for a dead member for as long as their saves took. */
+    @ParameterizedTest
+    @CsvSource({"3,3000", "5,3000", "3,20000", "5,20000"})
+    void shouldSoonElectWhenAMemberDiesInASlowElection(int voters, int syncMs) {
+        for (int seed = 0; seed < 5 * SEEDS; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            TimedCluster timed = new TimedCluster(voters, seed, new Pace(1_000, syncMs * 100, 0));
+            timed.slowDown(id -> syncMs * 1000L, id -> 0);
+            timed.run(random.nextInt(8 * syncMs));
+            timed.cluster().member(1 + random.nextInt(voters)).crash(0);
+            timed.recoverDisks();
+
+            long tookMs = timed.awaitLeader(10L * syncMs);
+
+            assertTrue(tookMs < 3500, "seed " + seed + " took " + tookMs + " ms");
+        }
+    }
+
     private static void run(int seed, long syncMs, long roundTripMs) {
         SplittableRandom random = new SplittableRandom(seed);
         int voters = random.nextBoolean() ? 3 : 5;

@@ -21,7 +21,7 @@ final class TimedCluster {
 
     private final Cluster cluster;
     private final SplittableRandom random;
-    private final Pace pace;
+    private Pace pace;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atUs).thenComparingLong(Event::sequence));
     private long nowUs;
@@ -54,6 +54,18 @@ final class TimedCluster {
     void slowDown(LongUnaryOperator syncUsById, LongUnaryOperator oneWayUsById) {
         syncUs = syncUsById;
         oneWayUs = oneWayUsById;
+    }
+
+    /** Ends the fsyncs that are under way, and makes later ones fast. */
+    void recoverDisks() {
+        syncUs = id -> 0;
+        pace = new Pace(pace.messageUs(), 3_000, pace.lateUs());
+        for (TestMember member : cluster.members().values()) {
+            if (member.saving() != null) {
+                endSave(member, member.saving());
+            }
+            endSync(member);
+        }
     }
 
     private void at(long delayUs, Runnable what) {
