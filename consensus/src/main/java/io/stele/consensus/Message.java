@@ -26,7 +26,7 @@ import org.agrona.DirectBuffer;
  * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link ElectionPriority#LOW}.
  *
  * <p>Round 1 in a PRE_VOTE_REPLY makes it a save report. Its term is always 1, because the sender's is not durable.
- * Releases up to 0.5.0 ignore it from term 2 on, and before that take it for a granted pre-vote, which binds nobody.
+ * Releases up to 0.5.0 ignore it from term 2 on, and before that take it for a refused pre-vote.
  *
  * <p>Hint 1 in a HEARTBEAT_REPLY says that the member would not campaign, see {@link ElectionPriority#INELIGIBLE}.
  * Releases before 0.4.0 neither send nor read it. A higher hint is 2 plus a leader priority that is not the default,

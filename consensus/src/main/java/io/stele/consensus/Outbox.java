@@ -120,7 +120,8 @@ final class Outbox {
                 ready.messages
                         .next()
                         .reset(MessageType.PRE_VOTE_REPLY, config.memberId(), memberId, 1)
-                        .round(Message.SAVING);
+                        .round(Message.SAVING)
+                        .flag(true);
             }
         }
     }

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.TimedCluster.Pace;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +45,30 @@ final class SlowElectionTest {
 
             assertTrue(leader.isLeader() && !leader.isTransferring(), "seed " + seed);
         }
+    }
+
+    @Test
+    void shouldWaitForAVoterOnlyWhileItReportsItsSave() {
+        Cluster cluster = Cluster.ofVoters(3);
+        int timeout = cluster.configOf(1).electionTicks();
+        cluster.member(3).crash(0);
+        cluster.member(1).savesSlowly(true);
+        cluster.member(2).savesSlowly(true);
+        cluster.raft(1).campaign();
+        cluster.settle();
+        cluster.ticks(20 * timeout);
+        cluster.member(1).endSave();
+        cluster.settle();
+        List<String> ofVoter = new ArrayList<>();
+        cluster.filter(packet -> packet.from() != 2 || ofVoter.add(packet.describe()));
+
+        cluster.ticks(15 * timeout);
+        assertEquals(Collections.nCopies(15, "2->1 PRE_VOTE_REPLY term=1 round=1 refused"), ofVoter);
+        assertEquals(Role.CANDIDATE, cluster.raft(1).role());
+
+        cluster.member(2).crash(0);
+        cluster.ticks(6 * timeout);
+        assertEquals(Role.PRE_CANDIDATE, cluster.raft(1).role());
     }
 
     /** Once the disks have recovered, the survivors do not wait for a dead member for as long as their saves took. */

@@ -28,7 +28,7 @@ import io.stele.storage.wal.WalSalvage;
  * <p>Durability rests on the order of the steps in {@link #handle}:
  *
  * <ol>
- *   <li>the {@link SyncAgent} saves term and vote: Raft withholds all messages until then, and {@link #step} takes no
+ *   <li>the {@link SyncAgent} saves term and vote: Raft sends only save reports until then, and {@link #step} takes no
  *       entries of that term;
  *   <li>a snapshot replaces the state, durably, before the WAL is reset;
  *   <li>entries are appended, and the {@link SyncAgent} syncs them concurrently;
