@@ -95,7 +95,7 @@ final class RaftSender {
     }
 
     private void append(Message message) {
-        if (isTooNewForReceiver(message)) {
+        if (!peers.mayReplicateTo(message.to()) || isTooNewForReceiver(message)) {
             unreachable.addLong(message.to());
             return;
         }

@@ -455,8 +455,14 @@ public final class SimCluster implements AutoCloseable {
 
     /** Starts a member that was added to the cluster before. */
     public Member join(String name, long memberId) {
+        return join(name, memberId, FeatureLevel.CURRENT);
+    }
+
+    /** Likewise, with the release of that feature level. */
+    public Member join(String name, long memberId, int featureLevel) {
         Member host = leader();
         Member member = new Member(name);
+        member.featureLevel = featureLevel;
         member.joining = new Joining(
                 new NodeIdentity(host.node.identity().clusterId(), memberId),
                 host.node.machine().members().members());

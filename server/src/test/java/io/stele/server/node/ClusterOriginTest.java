@@ -12,6 +12,11 @@ import io.stele.server.node.snapshot.SnapshotRestore;
 import io.stele.server.node.state.SetAsideStates;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.Superblock;
+import io.stele.transport.codec.MemberOperation;
+import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
@@ -20,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +151,48 @@ final class ClusterOriginTest {
             member.featureLevel = NEW;
             member.restart();
             assertEquals("v", member.getNow("old", false));
+        }
+    }
+
+    /** The rise to the level of origins has reached the leader's disk, but not the log. */
+    @ParameterizedTest
+    @CsvSource({"1, ADD", "1, ADD_LEARNER", "3, ADD", "3, ADD_LEARNER"})
+    void shouldAdmitAfterItsUpgradeAnOlderReleaseThatJoinedDuringTheRise(int level, MemberOperation addition) {
+        start(member -> member.featureLevelMax = level);
+        cluster.members.forEach(member -> member.featureLevelMax = NEW);
+        cluster.members.forEach(Member::restart);
+        Member leader = cluster.leader();
+        cluster.until("the rise begins", () -> leader.node.superblock().featureLevel() == NEW);
+        Member heldBack = cluster.follower();
+        heldBack.featureLevelMax = level;
+        heldBack.killAndStart();
+        cluster.rounds(6000);
+        assertEquals("ok", leader.change(addition, 0, "http://m4:2380"));
+        heldBack.kill();
+        cluster.garbler = ClusterOriginTest::loseVotingHandshakeOfOlderRelease;
+        Member late = cluster.join("m4", leader.idOf("m4"), level);
+        cluster.rounds(3000);
+        assertEquals(level, leader.machine().featureLevel());
+
+        late.featureLevel = NEW;
+        late.restart();
+        heldBack.start();
+
+        assertEquals("ok", cluster.leader().putNow("new", "v"));
+        cluster.untilCaughtUp(late, cluster.leader());
+        assertEquals(origin(leader), origin(late));
+        assertFalse(origin(leader).isLegacy());
+    }
+
+    /** The leader then takes the member for empty for as long as a snapshot needs. */
+    private static void loseVotingHandshakeOfOlderRelease(UnsafeBuffer frame) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(frame, 0);
+        if (header.templateId() == IntroductionDecoder.TEMPLATE_ID
+                && header.blockLength() < IntroductionDecoder.BLOCK_LENGTH) {
+            IntroductionDecoder handshake = new IntroductionDecoder().wrapAndApplyHeader(frame, 0, header);
+            if (handshake.incarnation() >= Superblock.FIRST_VOTING_INCARNATION) {
+                new MessageHeaderEncoder().wrap(frame, 0).blockLength(0);
+            }
         }
     }
 

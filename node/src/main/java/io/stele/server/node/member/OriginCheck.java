@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A release without origins cannot store one. A cluster in which it has taken part has the legacy origin, which no
  * bootstrap, restore or forced cluster of a later release has. A settled member goes over to it only on proof that the
- * older release is empty or has this cluster's data. Having met a member of that name is no proof.
+ * older release is empty or has this cluster's data. Having met a member of that name is no proof. Once its
+ * disk has the feature level of origins, it no longer does, and an empty older release stays empty until its upgrade.
  */
 public final class OriginCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OriginCheck.class);
@@ -159,6 +160,7 @@ public final class OriginCheck {
             return false;
         }
         refusals.remove(memberId);
+        peers.onAdmitted(memberId, isForeign(report.origin()));
         return true;
     }
 

@@ -49,6 +49,9 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final LongHashSet refused = new LongHashSet();
     private final RequestedMoves requestedMoves = new RequestedMoves();
 
+    /** Empty members of an older release that came too late to take part. They get the origin once upgraded. */
+    private final LongHashSet awaitingUpgrade = new LongHashSet();
+
     /** Removed members that stay connected for a while, so that they learn of their removal. */
     private final LongArrayList removed = new LongArrayList();
 
@@ -270,6 +273,19 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         acknowledgedBy.remove(memberId);
     }
 
+    void onAdmitted(long memberId, boolean needsUpgrade) {
+        if (needsUpgrade) {
+            awaitingUpgrade.add(memberId);
+        } else {
+            awaitingUpgrade.remove(memberId);
+        }
+    }
+
+    @Override
+    public boolean mayReplicateTo(long memberId) {
+        return versions.containsKey(memberId) && !awaitingUpgrade.contains(memberId);
+    }
+
     @Override
     public int refusedCount() {
         return refused.size();
@@ -338,5 +354,6 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         link.removePeer(memberId);
         names.remove(memberId);
         versions.remove(memberId);
+        awaitingUpgrade.remove(memberId);
     }
 }

@@ -41,6 +41,9 @@ public interface Peers {
     /** Whether the member is one of those. */
     boolean isRefused(long memberId);
 
+    /** Whether the member may be sent entries and snapshots: it would not keep them under another origin. */
+    boolean mayReplicateTo(long memberId);
+
     /** The member's last report; null if its current process has sent none, or is refused. */
     PeerVersion version(long memberId);
 

@@ -83,7 +83,8 @@ public final class SnapshotSenders {
         if (earlier != null) {
             remove(earlier);
         }
-        if (peers.featureLevel(memberId) < state.machine().featureLevel()) {
+        if (!peers.mayReplicateTo(memberId)
+                || peers.featureLevel(memberId) < state.machine().featureLevel()) {
             rest(memberId, nowNs);
             return;
         }
