@@ -154,6 +154,35 @@ final class ClusterOriginTest {
         }
     }
 
+    /** It took part in a bootstrap that ended before the first write, and the others completed it alone. */
+    @Test
+    void shouldAdmitAMemberOfAnOlderReleaseThatHasOnlyTheFirstEntry() {
+        cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> {});
+        cluster.members.forEach(Member::kill);
+        startOn(cluster.members, List.of(new SimDisk(), new SimDisk(), new SimDisk()));
+        cluster.until("a durable entry", () -> cluster.members.stream().anyMatch(ClusterOriginTest::hasEntry));
+        Member late = cluster.members.stream()
+                .filter(ClusterOriginTest::hasEntry)
+                .findFirst()
+                .orElseThrow();
+        cluster.members.forEach(Member::kill);
+        late.featureLevel = OLD;
+        late.start();
+        late.stop();
+        startOn(cluster.others(late), List.of(new SimDisk(), new SimDisk()));
+        assertEquals("ok", cluster.leader().putNow("new", "v"));
+
+        late.featureLevel = NEW;
+        late.start();
+
+        cluster.untilReady(late);
+        assertEquals("v", late.getNow("new", false));
+    }
+
+    private static boolean hasEntry(Member member) {
+        return member.node.raft().durableIndex() > 0;
+    }
+
     /** The rise to the level of origins has reached the leader's disk, but not the log. */
     @ParameterizedTest
     @CsvSource({"1, ADD", "1, ADD_LEARNER", "3, ADD", "3, ADD_LEARNER"})

@@ -184,9 +184,14 @@ public final class OriginCheck {
         return metadata.featureLevel() < FeatureLevel.CLUSTER_ORIGIN;
     }
 
-    /** Whether this member has, or has lost, log entries. Damage before its first term cannot have cost it any. */
+    /**
+     * Whether this member has, or has lost, log entries. Damage before its first term cannot have cost it any.
+     *
+     * <p>Entry 1 does not count: it is empty in every log, and an older release takes it from a provisional leader
+     * without that leader's origin. A later empty entry could have the index and term of another history's write.
+     */
     boolean hasHistory() {
-        return raft.lastIndex() > 0 || (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
+        return raft.lastIndex() > 1 || (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
     }
 
     /** Whether this member could be rolled back to an older release, and its peers would then not recognize it. */
