@@ -84,7 +84,9 @@ final class TermRules {
         boolean free = raft.vote() == message.from()
                 || (raft.vote() == 0 && raft.leaderId() == 0)
                 || (preVote && message.term() > raft.term());
+        // The commit index matters for a log from another bootstrap, whose terms prove nothing.
         boolean grants = free
+                && message.logIndex() >= raft.log().committed()
                 && raft.log().isUpToDate(message.logIndex(), message.logTerm())
                 && raft.voteFloor().isSatisfiedBy(message.logIndex(), message.logTerm());
         if (grants && preVote && winsTieBreak(message)) {
