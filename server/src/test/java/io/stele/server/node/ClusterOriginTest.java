@@ -10,6 +10,7 @@ import io.stele.server.directory.SnapshotSalvage;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.snapshot.SnapshotRestore;
 import io.stele.server.node.state.SetAsideStates;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
@@ -154,12 +155,37 @@ final class ClusterOriginTest {
         }
     }
 
-    /** It took part in a bootstrap that ended before the first write, and the others completed it alone. */
     @Test
     void shouldAdmitAMemberOfAnOlderReleaseThatHasOnlyTheFirstEntry() {
+        Member late = returnFromFailedBootstrap(1);
+
+        cluster.untilReady(late);
+        assertEquals("v", late.getNow("new", false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldRefuseAFirstEntryThatCouldWinAnElection(int term) {
+        Member late = returnFromFailedBootstrap(term);
+
+        cluster.rounds(3000);
+        assertTrue(origin(late).isLegacy());
+        assertEquals("v", cluster.leader().getNow("new", false));
+    }
+
+    /** A member has one entry of this term and ran an older release, while the others bootstrapped again. */
+    private Member returnFromFailedBootstrap(int term) {
         cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> {});
         cluster.members.forEach(Member::kill);
         startOn(cluster.members, List.of(new SimDisk(), new SimDisk(), new SimDisk()));
+        for (Member member : cluster.members) {
+            member.kill();
+            try (FileStore files = member.disk.mount();
+                    Superblock superblock = Superblock.open(files)) {
+                superblock.save(term - 1L, 0);
+            }
+            member.start();
+        }
         cluster.until("a durable entry", () -> cluster.members.stream().anyMatch(ClusterOriginTest::hasEntry));
         Member late = cluster.members.stream()
                 .filter(ClusterOriginTest::hasEntry)
@@ -174,9 +200,7 @@ final class ClusterOriginTest {
 
         late.featureLevel = NEW;
         late.start();
-
-        cluster.untilReady(late);
-        assertEquals("v", late.getNow("new", false));
+        return late;
     }
 
     private static boolean hasEntry(Member member) {

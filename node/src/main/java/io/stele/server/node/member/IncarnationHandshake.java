@@ -109,7 +109,7 @@ public final class IncarnationHandshake {
         acknowledgedBy = peers.acknowledgedBy();
         this.provisionalPeers = provisionalPeers;
         address = new AddressChange(config, state, peers, provisionalPeers, nowNs);
-        origins = new OriginCheck(metadata, raft, peers);
+        origins = new OriginCheck(metadata, log, peers);
         nextSendNs = nowNs;
         nextRepeatNs = nowNs;
         nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;

@@ -5,6 +5,7 @@ import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
+import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.ClusterOrigin.Status;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>A release without origins cannot store one. A cluster in which it has taken part has the legacy origin, which no
  * bootstrap, restore or forced cluster of a later release has. A settled member goes over to it only on proof that the
  * older release is empty or has this cluster's data. Having met a member of that name is no proof. Once its
- * disk has the feature level of origins, it no longer does, and an empty older release stays empty until its upgrade.
+ * disk has the feature level of origins, it goes over only after a peer with its origin ID has. Until then it sends an
+ * empty older release no data.
  */
 public final class OriginCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OriginCheck.class);
@@ -53,6 +55,7 @@ public final class OriginCheck {
     private record Refusal(long heardNs, long loggedNs) {}
 
     private final MemberMetadata metadata;
+    private final ReplicatedLog log;
     private final RaftStatus raft;
     private final PeerRegistry peers;
     private final Long2ObjectHashMap<Report> reports = new Long2ObjectHashMap<>();
@@ -61,9 +64,10 @@ public final class OriginCheck {
     private ClusterOrigin announced;
     private long announcedLeaderTerm;
 
-    OriginCheck(MemberMetadata metadata, RaftStatus raft, PeerRegistry peers) {
+    OriginCheck(MemberMetadata metadata, ReplicatedLog log, PeerRegistry peers) {
         this.metadata = metadata;
-        this.raft = raft;
+        this.log = log;
+        raft = log.status();
         this.peers = peers;
         saved = metadata.origin();
         announced = saved;
@@ -187,11 +191,13 @@ public final class OriginCheck {
     /**
      * Whether this member has, or has lost, log entries. Damage before its first term cannot have cost it any.
      *
-     * <p>Entry 1 does not count: it is empty in every log, and an older release takes it from a provisional leader
-     * without that leader's origin. A later empty entry could have the index and term of another history's write.
+     * <p>Entry 1 of term 1 does not count: it is empty in every log, and an older release takes it from a provisional
+     * leader without that leader's origin. Any other entry could pass for another history's write, or outrank that
+     * history's log in an election.
      */
     boolean hasHistory() {
-        return raft.lastIndex() > 1 || (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
+        boolean hasEntries = raft.lastIndex() > 1 || (raft.lastIndex() == 1 && log.termAt(1) != 1);
+        return hasEntries || (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
     }
 
     /** Whether this member could be rolled back to an older release, and its peers would then not recognize it. */
