@@ -123,6 +123,7 @@ final class CandidateRole {
         } else if (result == VoteResult.LOST) {
             withdraw();
             raft.becomeFollower(raft.term(), 0);
+            raft.timer().onElectionLost();
         }
     }
 }

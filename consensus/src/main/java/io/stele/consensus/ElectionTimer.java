@@ -6,6 +6,7 @@ package io.stele.consensus;
  * <pre>
  *   always          1 to 2 configured timeouts, drawn at random
  *   with a leader   + 1 round trip, in which a lost packet is sent again
+ *   after a defeat  + 1 round trip, in which the winner learns that it leads
  *   in a pre-vote   + 1 round trip, during which it repeats its requests
  *   after a vote    + 1 round trip, + 1.5 times what saving the vote took, because other voters have to save theirs,
  *                   + 1 configured timeout after one election without a winner, and 3 after more
@@ -110,6 +111,11 @@ final class ElectionTimer {
         votesWithoutLeader = Math.min(votesWithoutLeader + 1, DOUBLINGS_MAX + 1);
     }
 
+    /** The votes that this candidate did not get may have elected another, whose heartbeat is a round trip away. */
+    void onElectionLost() {
+        restart(Wait.HEARTBEAT);
+    }
+
     /** Ends the longer wait after a vote. */
     void stopAwaitingOutcome() {
         if (awaitsOutcome()) {
@@ -164,7 +170,8 @@ final class ElectionTimer {
         if (elapsed - saveReportedAt >= LOST_REPORTS_MAX * electionTicks + drawn + roundTripTicks) {
             return false;
         }
-        long rivalTicks = Math.min(longestSaveTicks, SAVE_MAX * electionTicks) + electionTicks / 2;
+        // The pre-vote travels to the rival, the rival saves its vote, and its request travels back.
+        long rivalTicks = Math.min(longestSaveTicks, SAVE_MAX * electionTicks) + replyTicks() + electionTicks / 2;
         return (awaitsOutcome() && elapsed < timeoutTicks() + saveTicks * 3L / 2)
                 || (awaitedRivalId != 0 && elapsed - awaitedSince < rivalTicks);
     }

@@ -22,6 +22,15 @@ final class ElectionTimerTest {
     }
 
     @Test
+    void shouldGiveAFarRivalARoundTripMore() {
+        failElection(20 * timeout);
+        timer.roundTripTicks(2L * timeout);
+        timer.defer(2);
+
+        assertEquals(22 * timeout + timeout / 2, ticksUntilDue());
+    }
+
+    @Test
     void shouldGiveThatTimeOnlyOnce() {
         failElection(20 * timeout);
         timer.defer(2);

@@ -71,6 +71,25 @@ final class SlowElectionTest {
         assertEquals(Role.PRE_CANDIDATE, cluster.raft(1).role());
     }
 
+    @Test
+    void shouldWaitARoundTripForTheWinnerAfterLosing() {
+        Cluster cluster = Cluster.ofVoters(3);
+        int timeout = cluster.configOf(1).electionTicks();
+        Raft loser = cluster.raft(1);
+        cluster.cutOff(1);
+        loser.campaign();
+        loser.step(new Message().reset(MessageType.PRE_VOTE_REPLY, 2, 1, 1));
+        cluster.settle();
+        loser.state().timer().roundTripTicks(2L * timeout);
+        loser.step(new Message().reset(MessageType.VOTE_REPLY, 2, 1, 1).flag(true));
+        loser.step(new Message().reset(MessageType.VOTE_REPLY, 3, 1, 1).flag(true));
+
+        cluster.ticks(3 * timeout - 1);
+        assertEquals(Role.FOLLOWER, loser.role());
+        cluster.ticks(timeout);
+        assertEquals(Role.PRE_CANDIDATE, loser.role());
+    }
+
     /** Once the disks have recovered, the survivors do not wait for a dead member for as long as their saves took. */
     @ParameterizedTest
     @CsvSource({"3,3000", "5,3000", "3,20000", "5,20000"})
