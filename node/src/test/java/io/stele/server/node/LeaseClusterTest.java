@@ -263,6 +263,23 @@ class LeaseClusterTest {
         assertEquals(600, timeToLive(second, 8));
     }
 
+    /** Such a checkpoint would end a keep-alive's wait for its renewal, and a later one would then shorten the TTL. */
+    @Test
+    void shouldLogNoCheckpointThatRoundsUpToTheFullTtl() {
+        start(1);
+        Member node = cluster.leader();
+        node.leaseCheckpointMs = 500;
+        node.restart();
+        cluster.untilReady(node);
+        grant(node, 7, 3);
+        cluster.rounds(700);
+        long lastIndex = node.node.raft().lastIndex();
+
+        assertEquals(3, keepAlive(node, 7));
+
+        assertEquals(lastIndex + 1, node.node.raft().lastIndex(), "only the renewal is logged");
+    }
+
     /** Advances that many seconds, in steps too short to count as pauses. */
     private void skip(int seconds) {
         for (int i = 0; i < seconds * 50; i++) {

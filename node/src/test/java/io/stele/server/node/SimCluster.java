@@ -74,6 +74,8 @@ public final class SimCluster implements AutoCloseable {
 
         public int walSegmentBytes = 64 * 1024;
 
+        long leaseCheckpointMs = new NodeContext().leaseCheckpointMs;
+
         /** Its --leader-priority, from its next start. */
         public int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
 
@@ -121,6 +123,7 @@ public final class SimCluster implements AutoCloseable {
                     .config(config(name, peerHost, joining != null)
                             .with(builder -> builder.featureLevelMax(featureLevelMax)))
                     .featureLevel(featureLevel)
+                    .leaseCheckpointMs(leaseCheckpointMs)
                     .leaderPriority(leaderPriority)
                     .trace(trace)
                     .requestTraces(traces)
