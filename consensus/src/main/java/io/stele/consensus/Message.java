@@ -190,7 +190,7 @@ public final class Message {
         return type == MessageType.APPEND || type == MessageType.HEARTBEAT;
     }
 
-    boolean isElectionMessage() {
+    public boolean isElectionMessage() {
         return type == MessageType.PRE_VOTE
                 || type == MessageType.PRE_VOTE_REPLY
                 || type == MessageType.VOTE

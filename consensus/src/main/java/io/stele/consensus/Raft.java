@@ -188,6 +188,18 @@ public final class Raft implements Leadership, Proposer {
         state.abstainThrough(lastTerm);
     }
 
+    /**
+     * Becomes a follower, and drops the entries after the commit index, of which there must be some. Safe only if no
+     * leader can have committed them, or under a vote floor that covers them.
+     */
+    public void discardUncommitted() {
+        assert !readyTaken;
+        state.becomeFollower(state.term(), 0);
+        state.candidate().withdraw();
+        log.truncateFrom(log.committed() + 1);
+        trace.onTruncate(config.memberId(), log.committed() + 1);
+    }
+
     /** Whether a vote floor is in force. */
     public boolean hasVoteFloor() {
         return state.hasVoteFloor();

@@ -19,7 +19,8 @@ import org.agrona.DirectBuffer;
  *   node thread    stage, append, flush, canAppend, read, term, firstIndex, lastIndex, appendedPosition,
  *                  truncateFrom, releaseTo, reset. Writes only to the page cache; never waits for the disk as
  *                  long as {@link #canAppend} returns true.
- *   sync thread    sync: makes all records flushed before the call durable (group commit).
+ *   sync thread    sync: makes all records flushed before the call durable (group commit). The node thread may
+ *                  call it too, and then waits for a running fsync as well as for its own.
  *   pool thread    doWork: prepares the next segment, recycles released ones. May be the sync thread, but then a
  *                  commit may wait for a segment of zeros to reach the disk.
  * </pre>
@@ -412,7 +413,7 @@ public final class Wal implements AutoCloseable {
      * Sync thread: makes the records flushed before the call durable and returns the index of the last entry. A
      * concurrent truncation may have removed that entry; compare {@link #durableTerm()} to detect this.
      */
-    public long sync() {
+    public synchronized long sync() {
         throwIfFailed();
         long target = appendedPosition.get();
         try {

@@ -207,6 +207,17 @@ public final class ReplicatedLog {
         authFloor.moveTo(WalSalvage.UNKNOWN, term);
     }
 
+    /** See {@link Raft#discardUncommitted}. No restart brings back an entry once this method has returned. */
+    public void discardUncommitted() {
+        long first = raft.commitIndex() + 1;
+        if (first <= raft.lastIndex()) {
+            raft.discardUncommitted();
+            setAside.keepFrom(first);
+            wal.truncateFrom(first);
+            wal.sync();
+        }
+    }
+
     /** Removes the persisted vote floor once the log has reached it; returns whether it did. */
     public boolean clearReachedVoteFloor() {
         if (!metadata.hasVoteFloor() || raft.hasVoteFloor()) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A new or restored data directory draws a provisional origin.
  *   <li>A provisional follower saves its leader's origin before it accepts anything from that leader. Whichever member
  *       has a leader's first entry therefore has its origin, and once that entry is committed, so has every later
- *       leader.
+ *       leader. A member takes no entry along to another origin, except to the legacy one.
  *   <li>The leader then settles the origin. Until that, it proposes nothing, and a provisional member accepts only
  *       empty entries. So every disk that holds a write has an origin that no longer changes.
  *   <li>Such a member ignores a peer that has settled on another origin. It leads provisional peers, but neither
@@ -93,6 +93,9 @@ public final class OriginCheck {
      * answers only heartbeats.
      */
     public boolean accept(Message message) {
+        if (message.isElectionMessage() && !sharesOrigin(message.from())) {
+            message.commit(0); // an index and a term identify an entry only within one history
+        }
         boolean isFromLeader = message.type() == MessageType.APPEND || message.type() == MessageType.HEARTBEAT;
         if (!metadata.origin().isProvisional()) {
             boolean isFromCandidate = message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE;
@@ -105,8 +108,38 @@ public final class OriginCheck {
         if (leader.origin().isProvisional() && (leader.leaderTerm() != message.term() || hasCommand(message))) {
             return false; // the message has overtaken the leader's handshake
         }
+        // An older release may lead with entries that were committed under this member's origin.
+        if (!metadata.hasStagedOrigin() && !leader.origin().isLegacy() && !tryLeaveFor(leader.origin())) {
+            return false;
+        }
         stage(leader.origin());
         return !metadata.hasStagedOrigin() || message.type() == MessageType.HEARTBEAT;
+    }
+
+    /**
+     * Prepares a provisional member for another origin. Its entries may be from a bootstrap that the others have
+     * forgotten, whose terms they use again: such an entry could pass for a write, or win an election.
+     *
+     * @return false if the member cannot drop them, because it knows them to be committed. It has then settled its own
+     *     origin, as its leader was about to.
+     */
+    private boolean tryLeaveFor(ClusterOrigin other) {
+        if (metadata.origin().matches(other)) {
+            return true;
+        }
+        if (raft.commitIndex() >= log.reader().firstIndex() && differsBetweenHistories(raft.commitIndex())) {
+            change(metadata.origin().with(Status.SETTLED));
+            return false;
+        }
+        if (differsBetweenHistories(raft.lastIndex())) {
+            log.discardUncommitted();
+        }
+        return true;
+    }
+
+    /** Whether the log up to this index has more than entry 1 of term 1, which is empty in every history. */
+    private boolean differsBetweenHistories(long logIndex) {
+        return logIndex > 1 || (logIndex == 1 && log.termAt(1) != 1);
     }
 
     private static boolean hasCommand(Message message) {
@@ -196,7 +229,7 @@ public final class OriginCheck {
      * history's log in an election.
      */
     boolean hasHistory() {
-        boolean hasEntries = raft.lastIndex() > 1 || (raft.lastIndex() == 1 && log.termAt(1) != 1);
+        boolean hasEntries = differsBetweenHistories(raft.lastIndex());
         return hasEntries || (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
     }
 
@@ -227,7 +260,7 @@ public final class OriginCheck {
      */
     void onRecognizedBy(long memberId) {
         ClusterOrigin origin = reports.get(memberId).origin();
-        if (metadata.origin().isProvisional() && !origin.isProvisional()) {
+        if (metadata.origin().isProvisional() && !origin.isProvisional() && tryLeaveFor(origin)) {
             change(origin);
         }
     }
