@@ -25,6 +25,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lease expiry on one leader, across leader changes and across pauses. A round is a millisecond. */
 class LeaseClusterTest {
@@ -278,6 +280,27 @@ class LeaseClusterTest {
         assertEquals(3, keepAlive(node, 7));
 
         assertEquals(lastIndex + 1, node.node.raft().lastIndex(), "only the renewal is logged");
+    }
+
+    /** On a slow disk, such a checkpoint would void the leader's second attempt to expire the lease too. */
+    @ParameterizedTest
+    @ValueSource(ints = {500, 700, 1200, 1400, 1900, 2000, 2500})
+    void shouldLogNoCheckpointAfterTheExpiry(int intervalMs) {
+        start(1);
+        Member node = cluster.leader();
+        node.leaseCheckpointMs = intervalMs;
+        node.restart();
+        cluster.untilReady(node);
+        grant(node, 7, 3);
+        node.pauseFsync(5_000_000_000L);
+        cluster.rounds(3100);
+        long expiryIndex = node.node.raft().lastIndex();
+
+        cluster.rounds(1500);
+
+        assertEquals(expiryIndex, node.node.raft().lastIndex());
+        cluster.rounds(600);
+        assertEquals(-1, remaining(node, 7));
     }
 
     /** Advances that many seconds, in steps too short to count as pauses. */

@@ -17,7 +17,8 @@ import org.agrona.collections.LongArrayList;
  * Proposes lease checkpoints: the remaining TTL of long leases, many per entry, and renewals of such leases.
  *
  * <p>Leases of up to five minutes (less in the simulator) get no checkpoint, longer ones get one every five minutes,
- * and very long ones every sixteenth of their TTL. A leader change extends a lease by at most that interval.
+ * and very long ones every sixteenth of their TTL. A leader change extends a lease by at most that interval and a
+ * second.
  */
 final class LeaseCheckpoints {
     private static final int INTERVALS_PER_TTL = 16;
@@ -58,8 +59,14 @@ final class LeaseCheckpoints {
                 : nowMs + Math.max(config.leaseCheckpointMs(), ttlMs / INTERVALS_PER_TTL);
     }
 
-    /** Queues a lease's remaining time, to be proposed with others within a second. */
+    /**
+     * Queues a lease's remaining time, to be proposed with others within a second, unless the lease expires by then. A
+     * checkpoint voids each expiry that is proposed while it is in flight, so none may follow the lease's first expiry.
+     */
     void add(long leaseId, long leftMs, long nowMs) {
+        if (leftMs <= WAIT_MS_MAX) {
+            return;
+        }
         if (length == ITEMS_MAX * ITEM_LENGTH) {
             flush();
         }

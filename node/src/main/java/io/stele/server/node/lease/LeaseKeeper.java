@@ -130,8 +130,8 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         }
         int workCount = load();
         workCount += timers.poll(clock.nowMs(), STEPS_PER_CYCLE, this);
-        workCount += proposeExpiries(polledNs, hasKeepAliveFromBefore);
-        return workCount + checkpoints.propose(clock.nowMs());
+        workCount += checkpoints.propose(clock.nowMs());
+        return workCount + proposeExpiries(polledNs, hasKeepAliveFromBefore);
     }
 
     private void begin(long polledNs) {
