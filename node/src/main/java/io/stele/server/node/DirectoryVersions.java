@@ -1,10 +1,10 @@
 package io.stele.server.node;
 
 import io.stele.machine.record.MachineMetadata;
+import io.stele.server.node.state.SetAsideStates;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.WalCheck;
 
@@ -21,7 +21,7 @@ public final class DirectoryVersions {
             checkLevel("the data directory", Superblock.featureLevel(files), supportedLevel);
         }
         WalCheck.checkVersions(files);
-        String pages = new PageStoreContext().fileName();
+        String pages = SetAsideStates.pageFile(files);
         if (files.exists(pages)) {
             checkLevel(
                     "file '" + pages + "'",

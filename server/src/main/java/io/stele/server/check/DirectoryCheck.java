@@ -8,6 +8,7 @@ import io.stele.machine.index.Index;
 import io.stele.machine.index.IndexCatalog;
 import io.stele.machine.record.MachineLimits;
 import io.stele.server.node.DirectoryVersions;
+import io.stele.server.node.state.SetAsideStates;
 import io.stele.server.node.state.SnapshotInstall;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
@@ -89,8 +90,12 @@ public final class DirectoryCheck {
         }
     }
 
+    private PageStoreContext pageContext() {
+        return new PageStoreContext().fileName(SetAsideStates.pageFile(files));
+    }
+
     private void checkPages() {
-        PageStoreContext context = new PageStoreContext();
+        PageStoreContext context = pageContext();
         if (!files.exists(context.fileName())) {
             problems.add("pages: there is no file '" + context.fileName() + "'");
             return;
@@ -104,7 +109,7 @@ public final class DirectoryCheck {
     }
 
     private void checkState() {
-        try (PageStore store = PageStore.open(files, new PageStoreContext())) {
+        try (PageStore store = PageStore.open(files, pageContext())) {
             StateMachine machine = new StateMachine(store, new AbsentKeyIndex(), new MachineLimits());
             StateCheck.run(machine).forEach(problem -> problems.add("state: " + problem));
             IndexCatalog catalog = machine.indexes().catalog();

@@ -8,6 +8,7 @@ import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.VolumeReport;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
 import io.stele.server.node.DirectoryVersions;
+import io.stele.server.node.state.SetAsideStates;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
@@ -44,7 +45,7 @@ final class StoredMember {
             try (Superblock superblock = Superblock.open(files)) {
                 known = new Data(true, superblock.clusterId(), superblock.memberId(), false, null);
             }
-            PageStoreContext context = new PageStoreContext();
+            PageStoreContext context = new PageStoreContext().fileName(SetAsideStates.pageFile(files));
             if (!files.exists(context.fileName())) {
                 return known;
             }

@@ -2,6 +2,7 @@ package io.stele.simulator.check;
 
 import io.stele.machine.StateCheck;
 import io.stele.server.node.Node;
+import io.stele.server.node.state.SetAsideStates;
 import io.stele.simulator.Violation;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
@@ -17,8 +18,9 @@ public final class DiskCheck {
     /** Checks a copy of the disk, so that the node still finds the original. */
     public static void beforeStart(SimDisk disk) {
         try (FileStore files = disk.copy().mount()) {
-            if (files.exists("pages")) {
-                PageCheck.Report pages = PageCheck.check(files, "pages");
+            String pageFile = SetAsideStates.pageFile(files);
+            if (files.exists(pageFile)) {
+                PageCheck.Report pages = PageCheck.check(files, pageFile);
                 if (!pages.isClean()) {
                     throw new Violation("pages", pages.problems().toString());
                 }

@@ -46,6 +46,11 @@ public final class SetAsideStates {
         hasDiverged = findsDiverged();
     }
 
+    /** The present name of the page file that a stopped member will start with. The file may not exist. */
+    public static String pageFile(FileStore files) {
+        return !files.exists(PAGES) && files.exists(OUTGOING) ? OUTGOING : PAGES;
+    }
+
     /** Makes {@code incoming} the page file, and keeps the closed old one if it exists. */
     synchronized void replacePages(String incoming, boolean isDiverged) {
         boolean hasOld = files.exists(PAGES);
