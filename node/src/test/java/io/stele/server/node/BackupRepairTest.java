@@ -166,6 +166,31 @@ final class BackupRepairTest {
         cluster.until("an install", () -> behind.machine().installedIndex() >= appliedIndex);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSendASnapshotThatARestartedLeaderNeedsForItsQuorum(boolean isShared) {
+        backup.isShared = isShared;
+        SimCluster cluster = backup.start(3);
+        backup.awaitBackedUp();
+        Member leader = cluster.leader();
+        Member behind = cluster.follower();
+        long missedIndex = behind.node.log().lastIndex() + 1;
+        behind.kill();
+        for (int i = 0; i < 200; i++) {
+            assertEquals("ok", leader.putNow("long", LONG_VALUE + i));
+        }
+        backup.awaitBackedUp();
+        cluster.others(behind).forEach(Member::stop);
+
+        leader.start();
+        behind.start();
+        assertTrue(leader.node.log().firstIndex() > missedIndex);
+        cluster.rounds(2000);
+
+        assertTrue(leader.isLeader(), "the leader has committed an entry");
+        backup.awaitBackedUp();
+    }
+
     static void damage(Path file, boolean isTruncated) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 1;

@@ -44,6 +44,12 @@ public final class BackupFeed implements BackupHooks, BackupSource {
     /** The longest that a follower's snapshot waits for the backup. */
     private static final long HOLD_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+    /**
+     * The same while the agent has no series. It chooses one only after the leader's first commit, which may need the
+     * very follower that waits. This is time for the other followers to provide that commit.
+     */
+    private static final long HOLD_BEFORE_COMMIT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** It does not wait for an agent that has completed no step for this long. An idle one takes a step each second. */
     private static final long HOLD_SILENT_NS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -193,9 +199,10 @@ public final class BackupFeed implements BackupHooks, BackupSource {
      */
     @Override
     public boolean holdsSnapshot(long logIndex, long sinceNs, long nowNs) {
+        boolean awaitsCommit = progress.tipIndex == BackupProgress.UNKNOWN && !raft.hasCommittedInTerm();
         if (progress.tipIndex >= logIndex
                 || progress.problem != null
-                || nowNs - sinceNs >= HOLD_NS_MAX
+                || nowNs - sinceNs >= (awaitsCommit ? HOLD_BEFORE_COMMIT_NS_MAX : HOLD_NS_MAX)
                 || nowNs - progress.aliveNs >= HOLD_SILENT_NS_MAX) {
             return false;
         }
