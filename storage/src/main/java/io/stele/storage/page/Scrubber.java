@@ -27,6 +27,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Scrubber {
     private static final int JOINED_BYTES_MAX = 128 * 1024;
 
+    /** How a step treats extents that are neighbours in the file. */
+    private enum Joined {
+        READABLE,
+        /** The reader threads read them, and the step is then repeated. */
+        REQUESTED,
+        /** Each is read by itself, so that a read error is attributed to the right value. */
+        SEPARATE
+    }
+
     private final List<BTree> trees;
     private final PageFile file;
     private final Pages pages;
@@ -46,7 +55,7 @@ public final class Scrubber {
     private long joinedStart;
 
     private long joinedEnd;
-    private boolean isJoinedReadable;
+    private Joined joinedState;
 
     public Scrubber(PageStore store) {
         trees = store.trees();
@@ -154,7 +163,7 @@ public final class Scrubber {
         return true;
     }
 
-    /** Asks the kernel about neighbouring extents at once. False if some are not cached or cannot be read. */
+    /** Asks the kernel about neighbouring extents at once. False if this one must be scrubbed by itself. */
     private boolean scrubWithNeighbours(UnsafeBuffer b, int p, int index) {
         int ref = ValueReference.offset(b, p, index);
         long position = ValueReference.extentPosition(b, ref, pages.blockBytes());
@@ -163,14 +172,27 @@ public final class Scrubber {
             int joined = ValueReference.joinedLength(pages, b, p, index, JOINED_BYTES_MAX);
             joinedStart = position;
             joinedEnd = position + joined;
-            isJoinedReadable =
-                    joined > length && pages.isCached(position, joined) && file.isReadableAt(position, joined);
+            joinedState = joined > length ? probeJoined(position, joined) : Joined.SEPARATE;
         }
-        if (isJoinedReadable) {
+        if (joinedState == Joined.READABLE) {
             pages.cache().onHit();
             pages.readExtent(position, length, b.getInt(ref + PageDescriptor.RUN_CRC), false, value);
         }
-        return isJoinedReadable;
+        return joinedState != Joined.SEPARATE;
+    }
+
+    private Joined probeJoined(long position, int length) {
+        if (pages.isCached(position, length)) {
+            return file.isReadableAt(position, length) ? Joined.READABLE : Joined.SEPARATE;
+        }
+        int block = (int) (position / pages.blockBytes());
+        int count = pages.blocksOfExtent(position, length);
+        if (!pages.residency().isProbing() || pages.cache().reads().hasFailure(block, count)) {
+            return Joined.SEPARATE;
+        }
+        pages.cache().reads().request(fetch, block, count);
+        assert fetch.isWaiting() : "a step that skips extents must be repeated";
+        return Joined.REQUESTED;
     }
 
     private void resumeAt(UnsafeBuffer b, int entry) {

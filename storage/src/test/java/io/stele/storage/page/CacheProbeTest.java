@@ -366,14 +366,53 @@ final class CacheProbeTest {
         assertEquals(blockingReads, disk.blockingReads());
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {0.01, 0.1, 0.5, 1})
+    void shouldScrubEvictedNeighboursWithoutASystemCallForEach(double evictedShare) {
+        long bytes = scrub();
+        for (int seed = 0; seed < 10; seed++) {
+            disk.evict(seed, evictedShare);
+            poll();
+            long before = disk.cacheQueries();
+
+            assertEquals(bytes, scrub());
+
+            long queries = disk.cacheQueries() - before;
+            assertTrue(queries < KEYS, queries + " queries with seed " + seed);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11})
+    void shouldScrubADamagedValueAmongEvictedNeighbours(int seed) {
+        Cursor victim = tree.cursor();
+        assertTrue(victim.seek(key(new SplittableRandom(seed).nextInt(KEYS)), 0, Integer.BYTES));
+        if (seed % 2 == 0) {
+            disk.wearOut(context.fileName(), victim.extentPosition() + 1000);
+        } else {
+            disk.flipBit(context.fileName(), victim.extentPosition() + 1000, 3);
+        }
+        disk.failLoads(seed % 3 * 10);
+
+        StorageException damage = assertThrows(StorageException.class, this::scrub);
+
+        assertEquals(StorageException.Kind.CORRUPT, damage.kind());
+        String cause = seed % 2 == 0 ? "cannot be read from the disk" : "does not match the checksum of its value";
+        assertTrue(damage.getMessage().endsWith(cause), damage.getMessage());
+    }
+
+    @Test
+    void shouldScrubEverythingWhenReaderThreadsFail() {
+        long bytes = scrub();
+        evict();
+        disk.failLoads(Integer.MAX_VALUE);
+
+        assertEquals(bytes, scrub());
+    }
+
     @Test
     void shouldScrubEverythingWithoutWaiting() {
-        Scrubber scrubber = new Scrubber(store);
-        long bytes = 0;
-        for (boolean isComplete = false; !isComplete; endReads()) {
-            isComplete = scrubber.step(64 * 1024);
-            bytes += scrubber.stepBytes();
-        }
+        long bytes = scrub();
         assertTrue(bytes > (long) KEYS * VALUE_BYTES, "" + bytes);
         assertEquals(blockingReads, disk.blockingReads());
     }
@@ -415,6 +454,17 @@ final class CacheProbeTest {
             }
             assertFalse(scan.valid());
         }
+    }
+
+    /** Returns the bytes that one pass verified. */
+    private long scrub() {
+        Scrubber scrubber = new Scrubber(store);
+        long bytes = 0;
+        for (boolean isComplete = false; !isComplete; endReads()) {
+            isComplete = scrubber.step(128 * 1024);
+            bytes += scrubber.stepBytes();
+        }
+        return bytes;
     }
 
     private void probeUntilWarm() {

@@ -90,6 +90,16 @@ public final class ReadQueue {
         return readCount;
     }
 
+    /** Whether {@link #takeFailure} would return true. */
+    public boolean hasFailure(int block, int count) {
+        for (int i = block; i < block + count && !failedBlocks.isEmpty(); i++) {
+            if (failedBlocks.contains(i)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether a read of one of these blocks has failed since the last call. */
     public boolean takeFailure(int block, int count) {
         boolean hasFailed = false;

@@ -28,6 +28,7 @@ public final class SimDisk {
     private final TreeMap<String, SimImage> files = new TreeMap<>();
     private FaultPlan plan = FaultPlan.NONE;
     private long blockingReads;
+    private long cacheQueries;
     private int loadsToFail;
     private long quota = Long.MAX_VALUE;
     private long callCount;
@@ -285,6 +286,15 @@ public final class SimDisk {
     /** Evictions, and system calls other than {@link StoredFile#load} that read uncached sectors. */
     public synchronized long blockingReads() {
         return blockingReads;
+    }
+
+    /** The calls that would be {@code mincore} on a real disk. */
+    public synchronized long cacheQueries() {
+        return cacheQueries;
+    }
+
+    void onCacheQuery() {
+        cacheQueries++;
     }
 
     void onBlockingRead() {

@@ -110,6 +110,7 @@ final class SimStoredFile implements StoredFile {
 
     boolean isCached(long position, int length) {
         synchronized (store.disk()) {
+            store.disk().onCacheQuery();
             return image.isCached(position, length);
         }
     }
