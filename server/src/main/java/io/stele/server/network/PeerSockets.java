@@ -15,6 +15,9 @@ final class PeerSockets implements SocketWatcher {
     /** A shorter wait has probably found its packet waiting, and others may be queued behind that. */
     private static final long SLEEP_NS_MIN = TimeUnit.MICROSECONDS.toNanos(50);
 
+    /** Two followers answer at about the same time: one ends the leader's sleep, and the next wait finds the other. */
+    private static final int SINGLE_READS_PER_SLEEP = 2;
+
     /** Sockets that have no watcher yet, with their callbacks. */
     private final Map<DatagramChannel, Runnable> waiting = new LinkedHashMap<>();
 
@@ -26,6 +29,7 @@ final class PeerSockets implements SocketWatcher {
     /** Node thread only. */
     private boolean hasWaited;
 
+    private int singleReadsLeft;
     private boolean hasJustSlept;
     private volatile Runnable waker = () -> {};
 
@@ -51,7 +55,8 @@ final class PeerSockets implements SocketWatcher {
 
     void onWaited(long waitedNs) {
         hasWaited = true;
-        hasJustSlept = waitedNs >= SLEEP_NS_MIN;
+        singleReadsLeft = waitedNs >= SLEEP_NS_MIN ? SINGLE_READS_PER_SLEEP : Math.max(0, singleReadsLeft - 1);
+        hasJustSlept = singleReadsLeft > 0;
     }
 
     @Override

@@ -17,8 +17,9 @@ public interface SocketWatcher {
     default void wake() {}
 
     /**
-     * Whether the latest reports have ended a sleep of the polling thread, so that a socket is unlikely to hold a
-     * second datagram. A watcher that returns true must report a socket again for as long as it holds one.
+     * Whether the latest reports have ended or directly followed a sleep of the polling thread, so that a socket is
+     * unlikely to hold a second datagram. A watcher that returns true must report a socket again for as long as it
+     * holds one.
      */
     default boolean takeHasJustSlept() {
         return false;
