@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A new or restored data directory draws a provisional origin.
  *   <li>A provisional follower saves its leader's origin before it accepts anything from that leader. Whichever member
  *       has a leader's first entry therefore has its origin, and once that entry is committed, so has every later
- *       leader. A member takes no entry along to another origin, except to the legacy one.
+ *       leader. A member takes only entry 1 of term 1, which is empty in every history, along to another origin. It
+ *       takes all its entries to the legacy origin.
  *   <li>The leader then settles the origin. Until that, it proposes nothing, and a provisional member accepts only
  *       empty entries. So every disk that holds a write has an origin that no longer changes.
  *   <li>Such a member ignores a peer that has settled on another origin. It leads provisional peers, but neither
