@@ -30,28 +30,9 @@ public final class LinuxMemory implements SparseFiles {
     private LinuxMemory() {}
 
     @Override
-    public boolean isReady() {
-        return files.isBound();
-    }
-
-    @Override
-    public void allocate(Path file, long position, long length) {
-        fallocate(file, KEEP_SIZE, position, length);
-    }
-
-    @Override
-    public void discard(Path file, long position, long length) {
-        fallocate(file, KEEP_SIZE | PUNCH_HOLE, position, length);
-    }
-
-    private void fallocate(Path file, int mode, long position, long length) {
+    public OpenFile open(Path file) {
         int descriptor = files.isBound() ? Libc.open(file.toString(), READ_WRITE_CLOSE_ON_EXEC) : -1;
-        if (descriptor >= 0) {
-            if (Libc.fallocate(descriptor, mode, position, length) != 0) {
-                LOG.debug("the kernel refused to allocate or free pages of {}", file);
-            }
-            Libc.close(descriptor);
-        }
+        return descriptor < 0 ? null : new Descriptor(file, descriptor);
     }
 
     /** The resident memory that no file backs, in bytes; 0 if the system does not tell. */
@@ -71,6 +52,29 @@ public final class LinuxMemory implements SparseFiles {
     public void trim() {
         if (LinuxPageCache.INSTANCE.load(true) && allocator.isBound()) {
             Glibc.malloc_trim(0);
+        }
+    }
+
+    private record Descriptor(Path file, int number) implements OpenFile {
+        @Override
+        public void allocate(long position, long length) {
+            fallocate(KEEP_SIZE, position, length);
+        }
+
+        @Override
+        public void discard(long position, long length) {
+            fallocate(KEEP_SIZE | PUNCH_HOLE, position, length);
+        }
+
+        private void fallocate(int mode, long position, long length) {
+            if (Libc.fallocate(number, mode, position, length) != 0) {
+                LOG.debug("the kernel refused to allocate or free pages of {}", file);
+            }
+        }
+
+        @Override
+        public void close() {
+            Libc.close(number);
         }
     }
 

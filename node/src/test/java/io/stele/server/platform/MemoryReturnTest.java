@@ -58,8 +58,10 @@ final class MemoryReturnTest {
         new Random(1).nextBytes(bytes);
         Path file = Files.write(directory.resolve("buffer"), bytes);
 
-        LinuxMemory.INSTANCE.discard(file, step, step);
-        LinuxMemory.INSTANCE.allocate(file, 0, 4L * step);
+        try (var open = LinuxMemory.INSTANCE.open(file)) {
+            open.discard(step, step);
+            open.allocate(0, 4L * step);
+        }
 
         Arrays.fill(bytes, step, 2 * step, (byte) 0);
         assertArrayEquals(bytes, Files.readAllBytes(file));

@@ -3,11 +3,12 @@ package io.stele.transport.peer;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.logbuffer.LogBufferDescriptor;
-import io.stele.transport.platform.SparseFiles;
+import io.stele.transport.platform.SparseFiles.OpenFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.agrona.CloseHelper;
 
 /**
  * Keeps the shared memory of each stream in step with its traffic. A stream's buffer is a sparse file that holds a ring
@@ -81,8 +82,8 @@ final class BufferBacking {
             Buffer buffer = buffers.get(i);
             long position = buffer.position.getAsLong();
             if (position < 0) {
-                buffers.remove(i);
-            } else if (context.sparseFiles.isReady()) {
+                buffers.remove(i).close();
+            } else {
                 buffer.onTick(position & -STEP_BYTES, mayAllocate);
             }
         }
@@ -90,6 +91,7 @@ final class BufferBacking {
 
     /** The driver has ended, and its files with it. */
     void clear() {
+        buffers.forEach(Buffer::close);
         buffers.clear();
     }
 
@@ -101,6 +103,7 @@ final class BufferBacking {
 
         private final LongSupplier neededFrom;
         private final int neededAheadBytes;
+        private OpenFile openFile;
         private long reservedAt = -1;
         private long discardedUpTo = -1;
         private long periodBeganAt;
@@ -115,25 +118,40 @@ final class BufferBacking {
         }
 
         void onTick(long at, boolean mayAllocate) {
-            if (mayAllocate && at != reservedAt) {
+            if (mayAllocate && at != reservedAt && tryOpen()) {
                 reservedAt = at;
-                inRing(at, at + RESERVE_BYTES, SparseFiles::allocate);
-                inRing(at - termLength - STEP_BYTES, at - termLength + RESERVE_BYTES, SparseFiles::allocate);
+                inRing(at, at + RESERVE_BYTES, OpenFile::allocate);
+                inRing(at - termLength - STEP_BYTES, at - termLength + RESERVE_BYTES, OpenFile::allocate);
             }
             if (++ticks >= context.backingPeriodTicks) {
                 long from = neededFrom.getAsLong() & -STEP_BYTES;
-                if (from != discardedUpTo && at - periodBeganAt < termLength) {
+                if (from != discardedUpTo && at - periodBeganAt < termLength && tryOpen()) {
                     discard(from, at);
                 }
                 ticks = 0;
                 periodBeganAt = at;
             }
+            if (!mayAllocate) {
+                close(); // forged streams must not use up the file descriptors
+            }
+        }
+
+        private boolean tryOpen() {
+            if (openFile == null) {
+                openFile = context.sparseFiles.open(file);
+            }
+            return openFile != null;
+        }
+
+        void close() {
+            CloseHelper.close(openFile);
+            openFile = null;
         }
 
         private void discard(long from, long at) {
             long upTo = at + STEP_BYTES + neededAheadBytes;
-            inRing(upTo - ringLength(), Math.min(from, at - termLength - STEP_BYTES), SparseFiles::discard);
-            inRing(at - termLength + RESERVE_BYTES, from, SparseFiles::discard);
+            inRing(upTo - ringLength(), Math.min(from, at - termLength - STEP_BYTES), OpenFile::discard);
+            inRing(at - termLength + RESERVE_BYTES, from, OpenFile::discard);
             discardedUpTo = from;
         }
 
@@ -141,7 +159,7 @@ final class BufferBacking {
             for (long at = from; at < to; ) {
                 long offset = Math.floorMod(at, ringLength());
                 long length = Math.min(to - at, ringLength() - offset);
-                action.apply(context.sparseFiles, file, offset, length);
+                action.apply(openFile, offset, length);
                 at += length;
             }
         }
@@ -152,6 +170,6 @@ final class BufferBacking {
     }
 
     private interface Action {
-        void apply(SparseFiles files, Path file, long position, long length);
+        void apply(OpenFile file, long position, long length);
     }
 }

@@ -76,6 +76,8 @@ final class BufferBackingTest {
             assertEquals(0, receiver.counters().streamResets());
             assertEquals(4, pages.countFreedOver(RING_BYTES * 3 / 4), "both ends of both bulk streams");
         }
+        assertEquals(pages.freed.size(), pages.openedCount, "each file is opened once");
+        assertEquals(pages.openedCount, pages.closedCount);
     }
 
     /** Touching a page beyond the reserve stops the process if the file system has none left. */
@@ -100,6 +102,8 @@ final class BufferBackingTest {
 
             assertTrue(Files.isDirectory(directory.resolve("disk-1")), "the sender has moved");
             assertTrue(Files.isDirectory(directory.resolve("disk-2")), "the idle receiver has moved");
+            assertTrue(pages.openedCount > 0);
+            assertEquals(pages.openedCount, pages.closedCount, "an open file would keep its shared memory");
         }
     }
 
@@ -154,26 +158,35 @@ final class BufferBackingTest {
     /** Clears what the kernel would free, and remembers the pages that were freed since the last allocation. */
     private static final class Pages implements SparseFiles {
         private final Map<Path, BitSet> freed = new HashMap<>();
+        private int openedCount;
+        private int closedCount;
 
         @Override
-        public boolean isReady() {
-            return true;
-        }
+        public OpenFile open(Path file) {
+            openedCount++;
+            return new OpenFile() {
+                @Override
+                public void allocate(long position, long length) {
+                    assertTrue(
+                            position >= 0 && position + length < file.toFile().length(), file + " at " + position);
+                    freed.put(file, new BitSet());
+                }
 
-        @Override
-        public void allocate(Path file, long position, long length) {
-            assertTrue(position >= 0 && position + length < file.toFile().length(), file + " at " + position);
-            freed.put(file, new BitSet());
-        }
+                @Override
+                public void discard(long position, long length) {
+                    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                        assertEquals(length, channel.write(ByteBuffer.allocate((int) length), position));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                    freed.get(file).set((int) position / PAGE_BYTES, (int) (position + length) / PAGE_BYTES);
+                }
 
-        @Override
-        public void discard(Path file, long position, long length) {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                assertEquals(length, channel.write(ByteBuffer.allocate((int) length), position));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            freed.get(file).set((int) position / PAGE_BYTES, (int) (position + length) / PAGE_BYTES);
+                @Override
+                public void close() {
+                    closedCount++;
+                }
+            };
         }
 
         long countFreedOver(int bytes) {
