@@ -12,7 +12,6 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.io.Fetch;
-import io.stele.storage.page.io.PageFile;
 import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.TreeRoot;
@@ -29,7 +28,7 @@ public final class Scrubber {
 
     /** How a step treats extents that are neighbours in the file. */
     private enum Joined {
-        READABLE,
+        CACHED,
         /** The reader threads read them, and the step is then repeated. */
         REQUESTED,
         /** Each is read by itself, so that a read error is attributed to the right value. */
@@ -37,7 +36,6 @@ public final class Scrubber {
     }
 
     private final List<BTree> trees;
-    private final PageFile file;
     private final Pages pages;
     private final SearchKey resumeKey = new SearchKey();
     private final Slice value = new Slice();
@@ -59,7 +57,6 @@ public final class Scrubber {
 
     public Scrubber(PageStore store) {
         trees = store.trees();
-        file = store.file();
         pages = store.pages();
         probe = new CacheProbe(pages);
     }
@@ -174,7 +171,7 @@ public final class Scrubber {
             joinedEnd = position + joined;
             joinedState = joined > length ? probeJoined(position, joined) : Joined.SEPARATE;
         }
-        if (joinedState == Joined.READABLE) {
+        if (joinedState == Joined.CACHED) {
             pages.cache().onHit();
             pages.readExtent(position, length, b.getInt(ref + PageDescriptor.RUN_CRC), false, value);
         }
@@ -183,7 +180,7 @@ public final class Scrubber {
 
     private Joined probeJoined(long position, int length) {
         if (pages.isCached(position, length)) {
-            return file.isReadableAt(position, length) ? Joined.READABLE : Joined.SEPARATE;
+            return Joined.CACHED;
         }
         int block = (int) (position / pages.blockBytes());
         int count = pages.blocksOfExtent(position, length);

@@ -402,6 +402,24 @@ final class CacheProbeTest {
     }
 
     @Test
+    void shouldScrubACachedPageWithAtMostOneSystemCall() {
+        for (int i = 0; i < KEYS; i++) {
+            tree.remove(key(i), 0, Integer.BYTES);
+        }
+        fill(store.tree(2));
+        store.checkpoint();
+        scrub();
+        nowNs += 1_000_000_000; // earlier probes no longer count
+        poll();
+        long before = disk.cacheQueries();
+
+        long blocks = scrub() / context.blockBytes();
+
+        long queries = disk.cacheQueries() - before;
+        assertTrue(queries > 0 && queries <= blocks, queries + " queries for " + blocks + " blocks");
+    }
+
+    @Test
     void shouldScrubEverythingWhenReaderThreadsFail() {
         long bytes = scrub();
         evict();

@@ -227,6 +227,8 @@ public final class Pages {
         int expected = verified.contains(block) ? table.pageCrc(block) : crc;
         if (expected == 0) {
             checkWhole(block);
+        } else if (residency.isProbing() && verified.contains(block)) { // the probe has found it cached
+            verifyCached(block, expected, treeId, level);
         } else {
             verify(block, expected, treeId, level);
         }
@@ -450,8 +452,6 @@ public final class Pages {
     }
 
     public void verify(int block, int crc, int treeId, int level) {
-        UnsafeBuffer b = buffer(block);
-        int p = offset(block);
         int readable = blockBytes;
         if (!file.isCached(block, 1)) {
             readable = usualBytes[treeId]; // one read, although only the page knows its length
@@ -464,6 +464,13 @@ public final class Pages {
         if (bytes > readable && !file.isCached(block, bytes >> blockShift)) {
             checkReadable(block + readable / blockBytes, bytes - readable);
         }
+        verifyCached(block, crc, treeId, level);
+    }
+
+    private void verifyCached(int block, int crc, int treeId, int level) {
+        UnsafeBuffer b = buffer(block);
+        int p = offset(block);
+        int bytes = pageBytes(block);
         usualBytes[treeId] = bytes <= USUAL_BYTES_MAX ? bytes : usualBytes[treeId];
         if (Page.crc(b, p) != crc || checksumOf(block) != crc) {
             throw corrupt(block, "does not match the checksum that its parent holds");
