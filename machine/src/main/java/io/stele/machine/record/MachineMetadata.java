@@ -35,7 +35,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class MachineMetadata {
     /** The highest feature level whose state this build can read. */
-    public static final int FEATURE_LEVEL_MAX = 4;
+    public static final int FEATURE_LEVEL_MAX = 5;
 
     private static final long MAGIC = 0x454C_4554_5353L;
     private static final int MAGIC_BITS = 48;
