@@ -8,7 +8,8 @@ enum Release {
     V0_2_0("0.2.0", 2),
     V0_3_0("0.3.0", 3),
     V0_4_0("0.4.0", 3),
-    V0_5_0("0.5.0", 3);
+    V0_5_0("0.5.0", 3),
+    V0_6_0("0.6.0", 4);
 
     private final String version;
     private final int featureLevel;
