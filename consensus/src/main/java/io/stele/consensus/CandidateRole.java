@@ -53,7 +53,7 @@ final class CandidateRole {
         boolean preVote = raft.role() == Role.PRE_CANDIDATE;
         MessageType type = preVote ? MessageType.PRE_VOTE : MessageType.VOTE;
         long term = preVote ? raft.term() + 1 : raft.term();
-        long round = preVote && raft.electionPriority() == ElectionPriority.LOW ? Message.LOW : 0;
+        boolean hasLowPriority = preVote && raft.electionPriority() == ElectionPriority.LOW;
 
         if (preVote) {
             preVoteSentTicks = raft.ticks();
@@ -64,8 +64,8 @@ final class CandidateRole {
                     && (preVote || !votes.has(memberId))) {
                 raft.sendElection(type, memberId, term)
                         .log(raft.log().lastIndex(), raft.log().lastTerm())
-                        .round(round)
-                        .flag(byTransfer);
+                        .lowPriority(hasLowPriority)
+                        .byTransfer(byTransfer);
             }
         }
     }
@@ -77,14 +77,14 @@ final class CandidateRole {
 
     void onReply(Message message) {
         if (message.type() == MessageType.VOTE_REPLY) {
-            countVote(message.from(), !message.flag());
+            countVote(message.from(), !message.refused());
             return;
         }
         if (raft.leaderId() == 0) {
             timeReply();
         }
-        if (raft.role() == Role.PRE_CANDIDATE && (message.flag() || message.term() > raft.term())) {
-            countPreVote(message.from(), !message.flag());
+        if (raft.role() == Role.PRE_CANDIDATE && (message.refused() || message.term() > raft.term())) {
+            countPreVote(message.from(), !message.refused());
         }
     }
 

@@ -77,8 +77,8 @@ final class FollowerRole {
         if (raft.membership().isEmpty()) {
             raft.send(MessageType.APPEND_REPLY, message.from())
                     .log(previous, 0)
-                    .round(Message.NEEDS_SNAPSHOT)
-                    .flag(true);
+                    .needsSnapshot(true)
+                    .refused(true);
             return;
         }
         if (previous > log.committed() && !log.matches(previous, message.logTerm())) {
@@ -89,7 +89,7 @@ final class FollowerRole {
         matched = Math.max(matched, last);
         raft.commitTo(Math.min(message.commit(), matched));
         raft.voteFloor().onAppend(message);
-        if (message.entryCount() == 0 && !message.flag() && acked == matched) {
+        if (message.entryCount() == 0 && !message.wantsReply() && acked == matched) {
             return; // the append only carries the commit index
         }
         wantsAck |= matched <= log.durable(); // else wait for the fsync: an early reply causes a resend
@@ -126,38 +126,33 @@ final class FollowerRole {
     }
 
     private void refuse(Message message) {
-        long hint = Math.max(log.committed(), log.lastIndexOfTermAtMost(message.logIndex(), message.logTerm()));
+        long retryIndex = Math.max(log.committed(), log.lastIndexOfTermAtMost(message.logIndex(), message.logTerm()));
         Message refusal = raft.send(MessageType.APPEND_REPLY, message.from())
-                .log(message.logIndex(), log.term(hint))
-                .hint(hint)
-                .flag(true);
+                .log(message.logIndex(), 0)
+                .retryIndex(retryIndex)
+                .retryTerm(log.term(retryIndex))
+                .refused(true);
         reportLostEntries(refusal);
     }
 
     private void reportLostEntries(Message reply) {
         if (raft.hasVoteFloor()) {
-            reply.round(Message.LOG_SHORTENED).commit(raft.voteFloor().token());
+            reply.lossToken(raft.voteFloor().token());
         }
     }
 
     void onHeartbeat(Message message) {
         timer.onLeader();
-        timer.roundTripTicks(message.hint());
+        timer.roundTripTicks(message.roundTripTicks());
         raft.commitTo(Math.min(message.commit(), matched));
         raft.send(MessageType.HEARTBEAT_REPLY, message.from())
-                .log(raft.syncTicks() + 1, raft.diskTicks() + 1)
+                .syncTicks(raft.syncTicks())
+                .diskTicks(raft.diskTicks())
                 .round(message.round())
                 .commit(log.committed())
-                .hint(successorHint())
-                .flag(raft.electionPriority() != ElectionPriority.NORMAL || raft.hasVoteFloor());
-    }
-
-    private long successorHint() {
-        if (raft.electionPriority() == ElectionPriority.INELIGIBLE) {
-            return Message.INELIGIBLE;
-        }
-        int priority = config.leaderPriority();
-        return priority == RaftConfig.LEADER_PRIORITY_DEFAULT ? 0 : Message.PRIORITY_BASE + priority;
+                .leaderPriority(config.leaderPriority())
+                .ineligible(raft.electionPriority() == ElectionPriority.INELIGIBLE)
+                .lowPriority(raft.electionPriority() != ElectionPriority.NORMAL || raft.hasVoteFloor());
     }
 
     /** The log was replaced by a snapshot. Its entries are committed, so they match every leader's log. */
@@ -173,8 +168,8 @@ final class FollowerRole {
     }
 
     void onReadReply(Message message) {
-        int confirmed = reads.confirmedBy(message.round());
-        if (message.flag()) {
+        int confirmed = reads.confirmedBy(message.readAttempt());
+        if (message.refused()) {
             dropReads(confirmed);
             return;
         }
@@ -214,7 +209,7 @@ final class FollowerRole {
             acknowledge();
         }
         if (reads.wantsAttempt()) {
-            raft.send(MessageType.READ, raft.leaderId()).round(reads.begin(raft.ticks()));
+            raft.send(MessageType.READ, raft.leaderId()).readAttempt(reads.begin(raft.ticks()));
         }
     }
 

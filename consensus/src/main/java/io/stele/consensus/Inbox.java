@@ -11,7 +11,7 @@ final class Inbox {
     }
 
     void step(Message message) {
-        if (message.isSaveReport()) {
+        if (message.saving()) {
             raft.timer().onSaveReport();
             return;
         }
@@ -20,7 +20,7 @@ final class Inbox {
         }
         switch (message.type()) {
             case PRE_VOTE, VOTE -> {
-                if (message.type() == MessageType.VOTE && message.flag()) {
+                if (message.type() == MessageType.VOTE && message.byTransfer()) {
                     raft.onTransferElection();
                 }
                 termRules.replyToVote(message);

@@ -136,8 +136,8 @@ final class LeaderRole {
         switch (message.type()) {
             case APPEND_REPLY -> onAppendReply(message);
             case HEARTBEAT_REPLY -> onHeartbeatReply(message);
-            case READ -> requestRead(message.round(), message.from());
-            case TRANSFER -> transferTo(message.hint());
+            case READ -> requestRead(message.readAttempt(), message.from());
+            case TRANSFER -> transferTo(message.transferTarget());
             default -> throw new IllegalStateException("not a message for the leader: " + message);
         }
     }
@@ -223,7 +223,7 @@ final class LeaderRole {
             } else {
                 member.roundTrip().onSent(round, raft.ticks());
                 raft.send(MessageType.HEARTBEAT, member.memberId())
-                        .hint(member.roundTrip().ticks())
+                        .roundTripTicks(member.roundTrip().ticks())
                         .commit(Math.min(member.match(), log.committed()))
                         .round(round);
             }
@@ -240,7 +240,7 @@ final class LeaderRole {
         }
         member.active(true);
         replicator.onReply(member, message);
-        if (!message.flag()) {
+        if (!message.refused()) {
             advanceCommit();
         }
     }
@@ -249,13 +249,12 @@ final class LeaderRole {
         Progress member = progress.get(message.from());
         if (member != null) {
             replicator.onHeartbeatReply(member, message);
-            member.onDiskReport(message.logIndex() - 1, message.logTerm() - 1);
+            member.onDiskReport(message.syncTicks(), message.diskTicks());
             if (member.roundTrip().onReply(message.round(), raft.ticks())) {
                 pace.onRoundTrip();
             }
-            member.leaderPriority(
-                    message.hint() == 0 ? RaftConfig.LEADER_PRIORITY_DEFAULT : message.hint() - Message.PRIORITY_BASE);
-            onEligibility(member, message.hint() != Message.INELIGIBLE);
+            member.leaderPriority(message.ineligible() ? -1 : message.leaderPriority());
+            onEligibility(member, !message.ineligible());
             confirmReads();
         }
     }

@@ -8,54 +8,29 @@ import org.agrona.DirectBuffer;
  * (PRE_VOTE and its grant: the term asked for). What else it carries:
  *
  * <pre>
- *   type             logIndex      logTerm  commit   round    hint   flag       entries
- *   PRE_VOTE, VOTE   last entry    its term sender's below    its    transfer   .
- *   ..._REPLY        .             .        sender's .        term   refused    .
- *   APPEND           previous      its term leader's .        .      answer     entries after logIndex
- *   APPEND_REPLY     acknowledged  .        .        .        .      .          .
- *     refused        of the append hint's   .        see below where  refused    .
- *   HEARTBEAT        .             .        safe     round    below  .          .
- *   HEARTBEAT_REPLY  fsync time    disk's   member's round    below  unfit      .
- *   SNAPSHOT         at least this its term .        .        .      .          .
- *   READ             .             .        .        attempt  .      .          .
- *   READ_REPLY       read index    .        .        attempt  .      refused    .
- *   TRANSFER         .             .        .        .        target .          .
- *   CAMPAIGN_NOW     .             .        .        .        .      .          .
+ *   type             logIndex, logTerm     other fields
+ *   PRE_VOTE         sender's last entry   commit, commitTerm, lowPriority
+ *   VOTE             sender's last entry   commit, commitTerm, byTransfer
+ *   their replies                          commit, commitTerm, refused
+ *   APPEND           the previous entry    commit, lossToken, wantsReply, entries
+ *   APPEND_REPLY     acknowledged index    lossToken
+ *     if refused     the append's index    lossToken, retryIndex, retryTerm, needsSnapshot
+ *   HEARTBEAT                              commit, round, roundTripTicks, cannotCommit
+ *   HEARTBEAT_REPLY                        commit, round, syncTicks, diskTicks, leaderPriority, lowPriority, ineligible
+ *   SNAPSHOT         an entry to cover
+ *   READ                                   readAttempt
+ *   READ_REPLY       the read index        readAttempt, refused
+ *   TRANSFER                               transferTarget
+ *   CAMPAIGN_NOW
  * </pre>
- *
- * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link ElectionPriority#LOW}.
- *
- * <p>Round 1 in a PRE_VOTE_REPLY makes it a save report. Its term is always 1, because the sender's is not durable.
- * Releases up to 0.5.0 ignore it from term 2 on, and before that take it for a refused pre-vote.
- *
- * <p>Hint 1 in a HEARTBEAT_REPLY says that the member would not campaign, see {@link ElectionPriority#INELIGIBLE}.
- * Releases before 0.4.0 neither send nor read it. A higher hint is 2 plus a leader priority that is not the default,
- * which releases up to 0.5.0 ignore.
- *
- * <p>The hint of a HEARTBEAT is the round trip to its receiver, in ticks. The two times in a HEARTBEAT_REPLY are those
- * of {@link Leadership#diskDelay}, plus 1. Releases up to 0.5.0 send 0 in all three, and do not read them.
- *
- * <p>Round 1 in a refused APPEND_REPLY says that the member has no configuration and needs a snapshot, because no entry
- * holds a cluster's first configuration. Round 2 in any APPEND_REPLY says that the member has lost entries that it may
- * have acknowledged; commit then holds a token, which the leader echoes as the round of its later appends, see
- * {@link VoteFloor}.
  *
  * <p>An outgoing APPEND names its entries only by {@link #logIndex()} and {@link #entryCount()}: they are in the log by
  * the time the message is sent, and the sender encodes them from there. An incoming one carries them in
  * {@link #entries()}; the core copies what it keeps.
  */
 public final class Message {
-    static final long LOW = 1;
-    static final long SAVING = 1;
-
-    /** The hint of a HEARTBEAT_REPLY from a member that would not campaign. */
-    static final long INELIGIBLE = 1;
-
-    /** The hint of a HEARTBEAT_REPLY from any other member is its leader priority plus this, or 0. */
-    static final long PRIORITY_BASE = 2;
-
-    static final long NEEDS_SNAPSHOT = 1;
-    static final long LOG_SHORTENED = 2;
+    /** A time that the sender has not measured. */
+    public static final long UNKNOWN = -1;
 
     private final EntryList entries = new EntryList();
     private MessageType type;
@@ -65,12 +40,28 @@ public final class Message {
     private long logIndex;
     private long logTerm;
     private long commit;
+    private long commitTerm;
     private long round;
-    private long hint;
-    private boolean flag;
+    private long readAttempt;
+    private long retryIndex;
+    private long retryTerm;
+    private long lossToken;
+    private long roundTripTicks;
+    private long syncTicks;
+    private long diskTicks;
+    private long leaderPriority;
+    private long transferTarget;
+    private boolean refused;
+    private boolean byTransfer;
+    private boolean lowPriority;
+    private boolean ineligible;
+    private boolean wantsReply;
+    private boolean needsSnapshot;
+    private boolean cannotCommit;
+    private boolean saving;
     private int entryCount;
 
-    /** Resets the message, zeroing all other fields. */
+    /** Resets the message, giving all other fields their defaults. */
     public Message reset(MessageType newType, long sender, long receiver, long senderTerm) {
         type = newType;
         from = sender;
@@ -79,37 +70,59 @@ public final class Message {
         logIndex = 0;
         logTerm = 0;
         commit = 0;
+        commitTerm = 0;
         round = 0;
-        hint = 0;
-        flag = false;
+        readAttempt = 0;
+        retryIndex = 0;
+        retryTerm = 0;
+        lossToken = 0;
+        roundTripTicks = 0;
+        syncTicks = UNKNOWN;
+        diskTicks = UNKNOWN;
+        leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
+        transferTarget = 0;
+        refused = false;
+        byTransfer = false;
+        lowPriority = false;
+        ineligible = false;
+        wantsReply = false;
+        needsSnapshot = false;
+        cannotCommit = false;
+        saving = false;
         entryCount = 0;
         entries.clear();
+        return this;
+    }
+
+    /** Copies all of another message except its entries and their count. */
+    public Message copyFields(Message other) {
+        reset(other.type, other.from, other.to, other.term).log(other.logIndex, other.logTerm);
+        commit = other.commit;
+        commitTerm = other.commitTerm;
+        round = other.round;
+        readAttempt = other.readAttempt;
+        retryIndex = other.retryIndex;
+        retryTerm = other.retryTerm;
+        lossToken = other.lossToken;
+        roundTripTicks = other.roundTripTicks;
+        syncTicks = other.syncTicks;
+        diskTicks = other.diskTicks;
+        leaderPriority = other.leaderPriority;
+        transferTarget = other.transferTarget;
+        refused = other.refused;
+        byTransfer = other.byTransfer;
+        lowPriority = other.lowPriority;
+        ineligible = other.ineligible;
+        wantsReply = other.wantsReply;
+        needsSnapshot = other.needsSnapshot;
+        cannotCommit = other.cannotCommit;
+        saving = other.saving;
         return this;
     }
 
     public Message log(long index, long indexTerm) {
         logIndex = index;
         logTerm = indexTerm;
-        return this;
-    }
-
-    public Message commit(long value) {
-        commit = value;
-        return this;
-    }
-
-    public Message round(long value) {
-        round = value;
-        return this;
-    }
-
-    public Message hint(long value) {
-        hint = value;
-        return this;
-    }
-
-    public Message flag(boolean value) {
-        flag = value;
         return this;
     }
 
@@ -156,25 +169,204 @@ public final class Message {
         return logTerm;
     }
 
+    /** The sender's commit index. A HEARTBEAT has no more than its receiver is known to hold. */
     public long commit() {
         return commit;
     }
 
-    /** A heartbeat round or a read attempt; never reused. */
+    public Message commit(long value) {
+        commit = value;
+        return this;
+    }
+
+    /** The term of the entry at {@link #commit()}. */
+    public long commitTerm() {
+        return commitTerm;
+    }
+
+    public Message commitTerm(long value) {
+        commitTerm = value;
+        return this;
+    }
+
+    /** The number of a heartbeat within its leader's term. */
     public long round() {
         return round;
     }
 
-    public long hint() {
-        return hint;
+    public Message round(long value) {
+        round = value;
+        return this;
     }
 
-    /**
-     * The type's flag. In a vote request: a leadership transfer, which bypasses leader stickiness. In an append: a
-     * reply is required. In a heartbeat reply: the member should not lead. In other replies: rejected.
-     */
-    public boolean flag() {
-        return flag;
+    /** The number of a follower's request for a read index; never reused. */
+    public long readAttempt() {
+        return readAttempt;
+    }
+
+    public Message readAttempt(long value) {
+        readAttempt = value;
+        return this;
+    }
+
+    /** After a refused append: the follower's last entry that may match the leader's log. */
+    public long retryIndex() {
+        return retryIndex;
+    }
+
+    public Message retryIndex(long value) {
+        retryIndex = value;
+        return this;
+    }
+
+    /** The term of the entry at {@link #retryIndex()}. */
+    public long retryTerm() {
+        return retryTerm;
+    }
+
+    public Message retryTerm(long value) {
+        retryTerm = value;
+        return this;
+    }
+
+    /** A follower's report of lost entries, or the leader's echo of it; else 0. See {@link VoteFloor}. */
+    public long lossToken() {
+        return lossToken;
+    }
+
+    public Message lossToken(long value) {
+        lossToken = value;
+        return this;
+    }
+
+    /** The round trip that the leader has measured to the receiver. */
+    public long roundTripTicks() {
+        return roundTripTicks;
+    }
+
+    public Message roundTripTicks(long value) {
+        roundTripTicks = value;
+        return this;
+    }
+
+    /** What the sender's fsync takes, or {@link #UNKNOWN}. */
+    public long syncTicks() {
+        return syncTicks;
+    }
+
+    public Message syncTicks(long value) {
+        syncTicks = value;
+        return this;
+    }
+
+    /** The longest of a write's waits for the sender's disk, or {@link #UNKNOWN}. */
+    public long diskTicks() {
+        return diskTicks;
+    }
+
+    public Message diskTicks(long value) {
+        diskTicks = value;
+        return this;
+    }
+
+    /** The sender's {@link RaftConfig#leaderPriority()}. */
+    public long leaderPriority() {
+        return leaderPriority;
+    }
+
+    public Message leaderPriority(long value) {
+        leaderPriority = value;
+        return this;
+    }
+
+    /** The member that should lead. */
+    public long transferTarget() {
+        return transferTarget;
+    }
+
+    public Message transferTarget(long value) {
+        transferTarget = value;
+        return this;
+    }
+
+    /** Whether the reply rejects its request. */
+    public boolean refused() {
+        return refused;
+    }
+
+    public Message refused(boolean value) {
+        refused = value;
+        return this;
+    }
+
+    /** Whether the leader asked for this campaign, so that voters answer although they hear from it. */
+    public boolean byTransfer() {
+        return byTransfer;
+    }
+
+    public Message byTransfer(boolean value) {
+        byTransfer = value;
+        return this;
+    }
+
+    /** Whether the sender would rather have another member lead. */
+    public boolean lowPriority() {
+        return lowPriority;
+    }
+
+    public Message lowPriority(boolean value) {
+        lowPriority = value;
+        return this;
+    }
+
+    /** Whether the sender would not campaign if the leader told it to. */
+    public boolean ineligible() {
+        return ineligible;
+    }
+
+    public Message ineligible(boolean value) {
+        ineligible = value;
+        return this;
+    }
+
+    /** Whether the follower must reply even if the append brings nothing new. */
+    public boolean wantsReply() {
+        return wantsReply;
+    }
+
+    public Message wantsReply(boolean value) {
+        wantsReply = value;
+        return this;
+    }
+
+    /** Whether the sender has no configuration. No entry holds a cluster's first one. */
+    public boolean needsSnapshot() {
+        return needsSnapshot;
+    }
+
+    public Message needsSnapshot(boolean value) {
+        needsSnapshot = value;
+        return this;
+    }
+
+    /** Whether the leader's writes are stuck. The node sets and reads this for its health checks. */
+    public boolean cannotCommit() {
+        return cannotCommit;
+    }
+
+    public Message cannotCommit(boolean value) {
+        cannotCommit = value;
+        return this;
+    }
+
+    /** Whether the message says only that its sender is still saving a term or vote. */
+    public boolean saving() {
+        return saving;
+    }
+
+    public Message saving(boolean value) {
+        saving = value;
+        return this;
     }
 
     public int entryCount() {
@@ -202,20 +394,15 @@ public final class Message {
         if (type == null || from == 0 || from == receiver || to != receiver || term <= 0) {
             throw new IllegalArgumentException("malformed " + this);
         }
-        if (logIndex < 0 || logTerm < 0 || commit < 0) {
+        if ((logIndex | logTerm | commit | commitTerm | retryIndex | retryTerm | roundTripTicks | leaderPriority) < 0) {
             throw new IllegalArgumentException("negative field in " + this);
         }
-        if (type == MessageType.SNAPSHOT || (type != MessageType.TRANSFER && hint < 0)) {
+        if (type == MessageType.SNAPSHOT || syncTicks < UNKNOWN || diskTicks < UNKNOWN) {
             throw new IllegalArgumentException("malformed " + this);
         }
         if (type == MessageType.APPEND) {
             checkEntries();
         }
-    }
-
-    /** Whether the message says only that its sender is still saving a term or vote. */
-    boolean isSaveReport() {
-        return type == MessageType.PRE_VOTE_REPLY && round == SAVING;
     }
 
     private void checkEntries() {
@@ -245,20 +432,27 @@ public final class Message {
         append(text, " log=", logIndex, logIndex != 0 || logTerm != 0);
         append(text, "/", logTerm, logIndex != 0 || logTerm != 0);
         append(text, " commit=", commit, commit != 0);
+        append(text, " commitTerm=", commitTerm, commitTerm != 0);
         append(text, " round=", round, round != 0);
-        append(text, " hint=", hint, hint != 0);
+        append(text, " readAttempt=", readAttempt, readAttempt != 0);
+        append(text, " retryIndex=", retryIndex, retryIndex != 0);
+        append(text, " retryTerm=", retryTerm, retryTerm != 0);
+        append(text, " lossToken=", lossToken, lossToken != 0);
+        append(text, " roundTripTicks=", roundTripTicks, roundTripTicks != 0);
+        append(text, " syncTicks=", syncTicks, syncTicks != UNKNOWN);
+        append(text, " diskTicks=", diskTicks, diskTicks != UNKNOWN);
+        append(text, " leaderPriority=", leaderPriority, leaderPriority != RaftConfig.LEADER_PRIORITY_DEFAULT);
+        append(text, " transferTarget=", transferTarget, transferTarget != 0);
         append(text, " entries=", entryCount, entryCount != 0);
-        return text.append(flag ? flagText() : "").toString();
-    }
-
-    private String flagText() {
-        return switch (type) {
-            case PRE_VOTE, VOTE -> " transfer";
-            case APPEND -> " answer";
-            case HEARTBEAT -> " stuck";
-            case HEARTBEAT_REPLY -> " unfit";
-            default -> " refused";
-        };
+        return text.append(refused ? " refused" : "")
+                .append(byTransfer ? " byTransfer" : "")
+                .append(lowPriority ? " lowPriority" : "")
+                .append(ineligible ? " ineligible" : "")
+                .append(wantsReply ? " wantsReply" : "")
+                .append(needsSnapshot ? " needsSnapshot" : "")
+                .append(cannotCommit ? " cannotCommit" : "")
+                .append(saving ? " saving" : "")
+                .toString();
     }
 
     private static void append(StringBuilder text, String label, long value, boolean shown) {

@@ -42,7 +42,7 @@ final class Outbox {
         return messages.count() >= HELD_MAX && !isHardStateDurable() ? lost : messages.next();
     }
 
-    /** Tells the other voters that this member is still saving, see {@link Message#isSaveReport}. */
+    /** Tells the other voters that this member is still saving, see {@link Message#saving()}. */
     void reportSave() {
         isSaveReportDue = true;
     }
@@ -52,7 +52,7 @@ final class Outbox {
             ready.readIds.addLong(requestId);
             ready.readIndices.addLong(readIndex);
         } else {
-            raft.send(MessageType.READ_REPLY, reader).log(readIndex, 0).round(requestId);
+            raft.send(MessageType.READ_REPLY, reader).log(readIndex, 0).readAttempt(requestId);
         }
     }
 
@@ -60,7 +60,7 @@ final class Outbox {
         if (reader == config.memberId()) {
             dropRead(requestId);
         } else {
-            raft.send(MessageType.READ_REPLY, reader).round(requestId).flag(true);
+            raft.send(MessageType.READ_REPLY, reader).readAttempt(requestId).refused(true);
         }
     }
 
@@ -120,8 +120,8 @@ final class Outbox {
                 ready.messages
                         .next()
                         .reset(MessageType.PRE_VOTE_REPLY, config.memberId(), memberId, 1)
-                        .round(Message.SAVING)
-                        .flag(true);
+                        .saving(true)
+                        .refused(true);
             }
         }
     }

@@ -161,7 +161,7 @@ public final class Raft implements Leadership, Proposer {
         if (isLeader()) {
             leader.transferTo(target);
         } else if (state.leaderId() != 0) {
-            state.send(MessageType.TRANSFER, state.leaderId()).hint(target);
+            state.send(MessageType.TRANSFER, state.leaderId()).transferTarget(target);
         }
     }
 

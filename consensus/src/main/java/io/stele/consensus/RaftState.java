@@ -269,7 +269,7 @@ final class RaftState {
 
     /** Queues an election message, which also carries the commit index and its term. */
     Message sendElection(MessageType type, long to, long messageTerm) {
-        return send(type, to, messageTerm).commit(log.committed()).hint(log.term(log.committed()));
+        return send(type, to, messageTerm).commit(log.committed()).commitTerm(log.term(log.committed()));
     }
 
     Message send(MessageType type, long to) {

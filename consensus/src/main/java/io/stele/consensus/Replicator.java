@@ -39,17 +39,17 @@ final class Replicator {
     }
 
     void onReply(Progress member, Message message) {
-        if (message.flag() && message.round() == Message.NEEDS_SNAPSHOT) {
+        if (message.needsSnapshot()) {
             if (member.state() != Progress.State.SNAPSHOT) {
                 sendSnapshot(member);
             }
             return;
         }
-        if (message.flag()) {
-            long agree = log.lastIndexOfTermAtMost(message.hint(), message.logTerm());
+        if (message.refused()) {
+            long agree = log.lastIndexOfTermAtMost(message.retryIndex(), message.retryTerm());
             if (isNewLoss(member, message)) {
-                long agreed = log.matches(message.hint(), message.logTerm()) ? message.hint() : 0;
-                member.onShortened(agreed, agree, message.commit());
+                long agreed = log.matches(message.retryIndex(), message.retryTerm()) ? message.retryIndex() : 0;
+                member.onShortened(agreed, agree, message.lossToken());
                 awake = true;
             } else if (member.onRefused(message.logIndex(), agree)) {
                 awake = true;
@@ -61,7 +61,7 @@ final class Replicator {
                     + log.lastIndex() + ": " + message);
         }
         if (isNewLoss(member, message)) {
-            member.onShortened(message.logIndex(), message.logIndex(), message.commit());
+            member.onShortened(message.logIndex(), message.logIndex(), message.lossToken());
         }
         member.onAcked(message.logIndex());
         switch (member.state()) {
@@ -82,11 +82,11 @@ final class Replicator {
 
     /** Whether a member reports lost entries for the first time since its restart and in this term. */
     private static boolean isNewLoss(Progress member, Message message) {
-        return message.round() == Message.LOG_SHORTENED && member.token() != message.commit();
+        return message.lossToken() != 0 && member.token() != message.lossToken();
     }
 
     void onHeartbeatReply(Progress member, Message message) {
-        member.onHeartbeatReply(message.round(), message.commit(), !message.flag());
+        member.onHeartbeatReply(message.round(), message.commit(), !message.lowPriority());
         // A member needs an append with the commit index to lift its vote floor, even if there are no writes.
         boolean needsLossConfirmation = member.token() != 0 && !member.hasNormalPriority();
         if (member.match() < log.lastIndex() || member.state() == Progress.State.PROBE || needsLossConfirmation) {
@@ -175,8 +175,8 @@ final class Replicator {
         raft.send(MessageType.APPEND, member.memberId())
                 .log(previous, previousTerm)
                 .commit(log.committed())
-                .round(member.token())
-                .flag(answer)
+                .lossToken(member.token())
+                .wantsReply(answer)
                 .entryCount(count);
         member.onSent(count, bytes, log.committed());
         return count > 0;

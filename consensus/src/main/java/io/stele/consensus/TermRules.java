@@ -40,7 +40,7 @@ final class TermRules {
      * learned of the removal and still needs its vote.
      */
     private void learnCommit(Message message) {
-        if (raft.role() != Role.LEADER && raft.log().matches(message.commit(), message.hint())) {
+        if (raft.role() != Role.LEADER && raft.log().matches(message.commit(), message.commitTerm())) {
             raft.commitTo(message.commit());
         }
     }
@@ -48,10 +48,11 @@ final class TermRules {
     private boolean admitHigher(Message message) {
         MessageType type = message.type();
         boolean asksForVote = type == MessageType.PRE_VOTE || type == MessageType.VOTE;
-        if (asksForVote && !message.flag() && config.checkQuorum() && hasRecentLeaderContact()) {
+        if (asksForVote && !message.byTransfer() && config.checkQuorum() && hasRecentLeaderContact()) {
             return false; // the leader is alive: ignore the request and its term
         }
-        boolean ofFutureTerm = type == MessageType.PRE_VOTE || (type == MessageType.PRE_VOTE_REPLY && !message.flag());
+        boolean ofFutureTerm =
+                type == MessageType.PRE_VOTE || (type == MessageType.PRE_VOTE_REPLY && !message.refused());
         if (!ofFutureTerm) {
             raft.becomeFollower(message.term(), message.isFromLeader() ? message.from() : 0);
         }
@@ -69,10 +70,10 @@ final class TermRules {
      */
     private void replyToLowerTerm(Message message) {
         if (message.isFromLeader() && (config.checkQuorum() || config.preVote())) {
-            raft.send(MessageType.APPEND_REPLY, message.from()).flag(true);
+            raft.send(MessageType.APPEND_REPLY, message.from()).refused(true);
         } else if (message.type() == MessageType.PRE_VOTE) {
             raft.sendElection(MessageType.PRE_VOTE_REPLY, message.from(), raft.term())
-                    .flag(true);
+                    .refused(true);
         }
     }
 
@@ -99,7 +100,7 @@ final class TermRules {
         // A grant carries the requested term. A refusal carries this member's, so that a lagging pre-candidate learns
         // it.
         raft.sendElection(reply, message.from(), grants ? message.term() : raft.term())
-                .flag(!grants);
+                .refused(!grants);
         if (grants) {
             abandonPreVote();
         }
@@ -138,7 +139,7 @@ final class TermRules {
         }
         boolean logsAreEqual = hasEqualLog(rival);
         boolean hasLowPriority = raft.electionPriority() == ElectionPriority.LOW;
-        boolean rivalHasLowPriority = rival.round() == Message.LOW;
+        boolean rivalHasLowPriority = rival.lowPriority();
         if (!logsAreEqual || hasLowPriority != rivalHasLowPriority) {
             return logsAreEqual && rivalHasLowPriority;
         }

@@ -68,7 +68,7 @@ final class VoteFloor {
 
     /** Called after accepting an append from the current term's leader. */
     void onAppend(Message message) {
-        if (term != 0 && message.round() == token && leaderCommitTerm != message.term()) {
+        if (term != 0 && message.lossToken() == token && leaderCommitTerm != message.term()) {
             leaderCommitTerm = message.term();
             leaderCommitIndex = message.commit();
         }

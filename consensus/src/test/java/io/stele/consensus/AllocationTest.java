@@ -113,12 +113,7 @@ final class AllocationTest {
 
         private void send(Message message, FlatMember peer) {
             Message copy = peer.inbox[peer.inboxCount++];
-            copy.reset(message.type(), message.from(), message.to(), message.term())
-                    .log(message.logIndex(), message.logTerm())
-                    .commit(message.commit())
-                    .round(message.round())
-                    .hint(message.hint())
-                    .flag(message.flag());
+            copy.copyFields(message);
             for (int i = 1; i <= message.entryCount(); i++) {
                 read(message.logIndex() + i, view);
                 copy.addEntry(view.term(), view.type(), view.buffer(), view.offset(), view.length());

@@ -180,7 +180,7 @@ final class Checker implements RaftTrace {
     /** Checks that a vote or acknowledgement is durable before it is sent. */
     void onLeaves(TestMember member, Message message) {
         HardState durable = member.hardState();
-        if (message.type() == MessageType.VOTE_REPLY && !message.flag()) {
+        if (message.type() == MessageType.VOTE_REPLY && !message.refused()) {
             check(
                     durable.term() > message.term()
                             || (durable.term() == message.term() && durable.vote() == message.to()),
@@ -193,7 +193,7 @@ final class Checker implements RaftTrace {
             Long other = votes.putIfAbsent(new Place(member.id(), message.term()), member.id());
             check(other == null || other == member.id(), "votes twice: " + message);
         }
-        if (message.type() == MessageType.APPEND_REPLY && !message.flag()) {
+        if (message.type() == MessageType.APPEND_REPLY && !message.refused()) {
             long at = message.logIndex();
             check(durable.term() >= message.term(), "acknowledges before its term is durable: " + message);
             check(

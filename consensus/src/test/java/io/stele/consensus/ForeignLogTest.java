@@ -23,6 +23,6 @@ final class ForeignLogTest {
 
         List<Packet> replies = cluster.inFlight();
         assertEquals(1, replies.size());
-        assertEquals(refuses, replies.get(0).message().flag());
+        assertEquals(refuses, replies.get(0).message().refused());
     }
 }

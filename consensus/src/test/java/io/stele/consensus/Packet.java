@@ -19,7 +19,7 @@ final class Packet {
     /** Encodes a message as a node would: the entries of an append come from the log. */
     static Packet of(Message sent, TestMember sender) {
         Packet packet = new Packet(sent.type() == MessageType.SNAPSHOT ? sender.snapshot() : null);
-        packet.copy(sent);
+        packet.message.copyFields(sent);
         for (int i = 1; i <= sent.entryCount(); i++) {
             Stored stored = sender.log().get(sent.logIndex() + i);
             packet.entries.add(stored);
@@ -27,15 +27,6 @@ final class Packet {
             packet.message.addEntry(stored.term(), stored.type(), new UnsafeBuffer(payload), 0, payload.length);
         }
         return packet;
-    }
-
-    private void copy(Message sent) {
-        message.reset(sent.type(), sent.from(), sent.to(), sent.term())
-                .log(sent.logIndex(), sent.logTerm())
-                .commit(sent.commit())
-                .round(sent.round())
-                .hint(sent.hint())
-                .flag(sent.flag());
     }
 
     Message message() {

@@ -291,8 +291,8 @@ final class RaftPaperTest {
             step(message(MessageType.APPEND, 2, 3).log(2, 3)); // of another term
             assertEquals(
                     List.of(
-                            "1->2 APPEND_REPLY term=3 log=3/2 hint=2 refused",
-                            "1->2 APPEND_REPLY term=3 log=2/2 hint=2 refused"),
+                            "1->2 APPEND_REPLY term=3 log=3/0 retryIndex=2 retryTerm=2 refused",
+                            "1->2 APPEND_REPLY term=3 log=2/0 retryIndex=2 retryTerm=2 refused"),
                     described());
         }
 
@@ -388,7 +388,7 @@ final class RaftPaperTest {
             raft = member.raft();
             sent.clear();
             step(message(MessageType.VOTE, 2, 4).log(lastIndex, lastTerm));
-            assertEquals(grants, !sent.get(0).message().flag());
+            assertEquals(grants, !sent.get(0).message().refused());
         }
 
         /** Figure 8: an entry of an older term is on a majority, and yet may be overwritten. */
@@ -497,7 +497,7 @@ final class RaftPaperTest {
             cluster.read(3);
             cluster.work(cluster.member(3));
             late.addAll(cluster.inFlight());
-            long attempt = late.get(0).message().round();
+            long attempt = late.get(0).message().readAttempt();
             cluster.settle();
             cluster.member(3).crash(0);
             cluster.member(3).restart(config(3).seed(99));
@@ -506,7 +506,7 @@ final class RaftPaperTest {
             cluster.settle();
             cluster.raft(3)
                     .step(message(MessageType.READ_REPLY, 1, 3, 1)
-                            .round(attempt)
+                            .readAttempt(attempt)
                             .log(1, 0));
             cluster.settle();
             assertEquals(List.of(), cluster.member(3).reads());

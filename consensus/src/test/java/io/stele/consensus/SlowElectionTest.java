@@ -63,7 +63,7 @@ final class SlowElectionTest {
         cluster.filter(packet -> packet.from() != 2 || ofVoter.add(packet.describe()));
 
         cluster.ticks(15 * timeout);
-        assertEquals(Collections.nCopies(15, "2->1 PRE_VOTE_REPLY term=1 round=1 refused"), ofVoter);
+        assertEquals(Collections.nCopies(15, "2->1 PRE_VOTE_REPLY term=1 refused saving"), ofVoter);
         assertEquals(Role.CANDIDATE, cluster.raft(1).role());
 
         cluster.member(2).crash(0);
@@ -81,8 +81,8 @@ final class SlowElectionTest {
         loser.step(new Message().reset(MessageType.PRE_VOTE_REPLY, 2, 1, 1));
         cluster.settle();
         loser.state().timer().roundTripTicks(2L * timeout);
-        loser.step(new Message().reset(MessageType.VOTE_REPLY, 2, 1, 1).flag(true));
-        loser.step(new Message().reset(MessageType.VOTE_REPLY, 3, 1, 1).flag(true));
+        loser.step(new Message().reset(MessageType.VOTE_REPLY, 2, 1, 1).refused(true));
+        loser.step(new Message().reset(MessageType.VOTE_REPLY, 3, 1, 1).refused(true));
 
         cluster.ticks(3 * timeout - 1);
         assertEquals(Role.FOLLOWER, loser.role());

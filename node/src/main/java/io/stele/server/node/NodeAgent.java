@@ -451,7 +451,7 @@ public final class NodeAgent implements Agent {
         @Override
         public void send(Message message) {
             if (message.type() == MessageType.HEARTBEAT) {
-                message.flag(diagnostics.cannotCommit()); // for health checks: Raft ignores it in every release
+                message.cannotCommit(diagnostics.cannotCommit());
                 ticks.onHeartbeatSent();
             } else if (message.type() == MessageType.HEARTBEAT_REPLY) {
                 ticks.onHeartbeatAnswered(time.nanoTime());

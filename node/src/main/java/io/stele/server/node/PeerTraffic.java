@@ -237,7 +237,7 @@ final class PeerTraffic implements PeerHandler {
             leadership.onMessage(message, nowNs);
             log.step(message);
             if (message.type() == MessageType.HEARTBEAT && message.from() == raft.leaderId()) {
-                diagnostics.onHeartbeat(message.flag());
+                diagnostics.onHeartbeat(message.cannotCommit());
             } else if (message.type() == MessageType.APPEND && message.from() == raft.leaderId()) {
                 leaderCommit = message.commit();
             }
@@ -263,7 +263,7 @@ final class PeerTraffic implements PeerHandler {
         long commitTerm = log.termAt(commit);
         if (commitTerm >= 0) {
             refusal.reset(MessageType.PRE_VOTE_REPLY, raft.memberId(), campaign.from(), raft.term());
-            sender.send(refusal.commit(commit).hint(commitTerm).flag(true), nowNs);
+            sender.send(refusal.commit(commit).commitTerm(commitTerm).refused(true), nowNs);
         }
     }
 

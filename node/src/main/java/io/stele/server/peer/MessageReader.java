@@ -41,12 +41,8 @@ public final class MessageReader {
         decoder.wrap(buffer, at, header.blockLength(), header.version());
         at += header.blockLength();
         MessageType type = type(decoder.messageType());
-        message.reset(type, from, to, decoder.term())
-                .log(decoder.logIndex(), decoder.logTerm())
-                .commit(decoder.commit())
-                .round(decoder.round())
-                .hint(decoder.hint())
-                .flag(decoder.flag() != 0);
+        message.reset(type, from, to, decoder.term());
+        LegacyCodec.decode(decoder, message);
         int payloadLength = varLength(at);
         at += LENGTH_LENGTH;
 

@@ -9,7 +9,6 @@ import io.stele.transport.LongBuffer;
 import io.stele.transport.peer.ChecksummedFrame;
 import io.stele.transport.peer.codec.LogEntryEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
-import io.stele.transport.peer.codec.RaftMessageEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -36,7 +35,7 @@ public final class MessageWriter {
     private final AppendChecksum checksum = new AppendChecksum();
     private final ChecksummedFrame checksummed = new ChecksummedFrame();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final RaftMessageEncoder message = new RaftMessageEncoder();
+    private final LegacyCodec legacy = new LegacyCodec();
     private final LogEntryEncoder logEntry = new LogEntryEncoder();
     private final Entry entry = new Entry();
     private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(INITIAL_LENGTH);
@@ -48,9 +47,9 @@ public final class MessageWriter {
     private long heldTerm;
     private long heldIndex;
     private long heldCommit;
-    private long heldRound;
+    private long heldLossToken;
     private int heldCount;
-    private boolean heldFlag;
+    private boolean heldWantsReply;
 
     public MessageWriter(CopyCheck check) {
         this.check = check;
@@ -68,16 +67,8 @@ public final class MessageWriter {
     /** Encodes a message that carries no entries. */
     public void write(Message source) {
         assert source.type() != MessageType.APPEND && source.type() != MessageType.SNAPSHOT;
-        begin(source.type(), source.term(), 0);
-        message.logIndex(source.logIndex())
-                .logTerm(source.logTerm())
-                .commit(source.commit())
-                .round(source.round())
-                .hint(source.hint())
-                .flag((byte) (source.flag() ? 1 : 0))
-                .entryType((byte) 0);
-        message.putPayload(buffer, 0, 0);
-        length = message.limit();
+        begin();
+        length = legacy.encode(source, buffer);
     }
 
     /** Encodes an append; false if the log does not hold its entries any more. */
@@ -90,16 +81,8 @@ public final class MessageWriter {
                 || append.logIndex + 1 < log.firstIndex()) {
             return false;
         }
-        begin(MessageType.APPEND, append.term, append.entryCount);
-        message.logIndex(append.logIndex)
-                .logTerm(append.logTerm)
-                .commit(append.commit)
-                .round(append.round)
-                .hint(0)
-                .flag((byte) (append.flag ? 1 : 0))
-                .entryType((byte) 0);
-        message.putPayload(buffer, 0, 0);
-        int at = message.limit();
+        begin();
+        int at = legacy.encode(append, buffer);
         checksum.begin();
         for (int i = 1; i <= append.entryCount; i++) {
             if (!log.read(append.logIndex + i, entry)) {
@@ -117,14 +100,10 @@ public final class MessageWriter {
         return true;
     }
 
-    private void begin(MessageType type, long term, int entryCount) {
+    private void begin() {
         holdsAppend = false;
         isChecksummed = false;
         buffer = reused;
-        message.wrapAndApplyHeader(buffer, 0, header)
-                .term(term)
-                .messageType(type.code())
-                .entryCount(entryCount);
     }
 
     private int putEntry(int at) {
@@ -147,9 +126,9 @@ public final class MessageWriter {
                 && heldTerm == append.term
                 && heldIndex == append.logIndex
                 && heldCommit == append.commit
-                && heldRound == append.round
+                && heldLossToken == append.lossToken
                 && heldCount == append.entryCount
-                && heldFlag == append.flag;
+                && heldWantsReply == append.wantsReply;
     }
 
     private void hold(PendingAppend append) {
@@ -157,8 +136,8 @@ public final class MessageWriter {
         heldTerm = append.term;
         heldIndex = append.logIndex;
         heldCommit = append.commit;
-        heldRound = append.round;
+        heldLossToken = append.lossToken;
         heldCount = append.entryCount;
-        heldFlag = append.flag;
+        heldWantsReply = append.wantsReply;
     }
 }

@@ -8,9 +8,9 @@ public final class PendingAppend {
     long logIndex;
     long logTerm;
     long commit;
-    long round;
+    long lossToken;
     int entryCount;
-    boolean flag;
+    boolean wantsReply;
 
     /** Copies the fields of the core's message. */
     public PendingAppend set(Message message) {
@@ -18,9 +18,9 @@ public final class PendingAppend {
         logIndex = message.logIndex();
         logTerm = message.logTerm();
         commit = message.commit();
-        round = message.round();
+        lossToken = message.lossToken();
         entryCount = message.entryCount();
-        flag = message.flag();
+        wantsReply = message.wantsReply();
         return this;
     }
 
@@ -29,7 +29,7 @@ public final class PendingAppend {
         return term == message.term()
                 && logIndex == message.logIndex()
                 && entryCount == message.entryCount()
-                && flag == message.flag();
+                && wantsReply == message.wantsReply();
     }
 
     public long term() {

@@ -13,12 +13,16 @@ import io.stele.transport.Crc32cAlgebra;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.ChecksummedFrame;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 
 final class MessageCodecTest {
     private final Random random = new Random(11);
@@ -62,22 +66,37 @@ final class MessageCodecTest {
         return reader.read(5, 6, writer.buffer(), 0, writer.length());
     }
 
-    @Test
-    void shouldCarryEveryFieldOfEveryTypeWithoutEntries() {
-        for (MessageType type : MessageType.values()) {
-            if (type == MessageType.APPEND || type == MessageType.SNAPSHOT) {
-                continue;
-            }
-            Message sent = new Message().reset(type, 5, 6, random.nextLong());
-            sent.log(random.nextLong(), random.nextLong())
-                    .commit(random.nextLong())
-                    .round(random.nextLong())
-                    .hint(random.nextLong())
-                    .flag(random.nextBoolean());
+    private Message read(String hex) {
+        byte[] frame = HexFormat.of().parseHex(hex);
+        return reader.read(5, 6, new UnsafeBuffer(frame), 0, frame.length);
+    }
 
-            writer.write(sent);
-            assertEquals(sent.toString(), read().toString());
+    /** Returns the frame in hexadecimal. */
+    private String write(Message message) {
+        if (message.type() == MessageType.APPEND) {
+            Log log = new Log(message.logTerm());
+            log.payloads.addAll(Collections.nCopies(99, new byte[] {1, 2, 3}));
+            assertTrue(writer.writeAppend(new PendingAppend().set(message), log));
+        } else {
+            writer.write(message);
         }
+        byte[] frame = new byte[writer.length()];
+        writer.buffer().getBytes(0, frame);
+        return HexFormat.of().formatHex(frame);
+    }
+
+    /** The schema's version follows its ID in each header. It rises with any change to the schema. */
+    private static String withoutVersions(String hex) {
+        return hex.replaceAll("d41c..00", "d41c");
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/raft-messages-0.6.0.csv")
+    void shouldReadAndWriteTheFramesOfOldReleases(String meaning, String recorded) {
+        Message message = read(recorded);
+
+        assertEquals("5->6 " + meaning, message.toString());
+        assertEquals(withoutVersions(recorded), withoutVersions(write(message)));
     }
 
     @Test
@@ -92,7 +111,7 @@ final class MessageCodecTest {
                 .reset(MessageType.APPEND, 5, 6, 9)
                 .log(3, 4)
                 .commit(2)
-                .flag(true)
+                .wantsReply(true)
                 .entryCount(7);
         assertTrue(writer.writeAppend(new PendingAppend().set(append), log));
         Message read = read();

@@ -51,7 +51,8 @@ public final class LeadershipLog {
         if (raft.transferTarget() != 0 && hasEvidence(nowNs)) {
             evidenceNs = nowNs; // on slow disks a transfer takes many election timeouts
         }
-        if (message.type() == MessageType.CAMPAIGN_NOW || (message.type() == MessageType.VOTE && message.flag())) {
+        if (message.type() == MessageType.CAMPAIGN_NOW
+                || (message.type() == MessageType.VOTE && message.byTransfer())) {
             note(
                     raft.isLeader() ? "leadership transfer requested by a client" : "leadership transfer by the leader",
                     nowNs);

@@ -37,7 +37,7 @@ public final class DurabilityCheck {
                     "term durable",
                     member + " says " + text(message) + ", but its disk has term " + durableTerm + " only");
         }
-        boolean isVote = message.type() == MessageType.VOTE_REPLY && !message.flag();
+        boolean isVote = message.type() == MessageType.VOTE_REPLY && !message.refused();
         boolean isCandidacy = message.type() == MessageType.VOTE;
         if (isVote || isCandidacy) {
             long candidate = isVote ? message.to() : member.memberId();
@@ -48,7 +48,7 @@ public final class DurabilityCheck {
                                 + Long.toHexString(durableVote));
             }
             checks.onVote(member, message.term(), candidate);
-        } else if (message.type() == MessageType.APPEND_REPLY && !message.flag()) {
+        } else if (message.type() == MessageType.APPEND_REPLY && !message.refused()) {
             checks.onAcknowledged(member, message.logIndex());
         }
     }
