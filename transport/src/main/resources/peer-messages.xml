@@ -1,22 +1,23 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's peer protocol, version 6. This file is its specification.
+  Stele's peer protocol, version 7. This file is its specification.
 
   BYTES. Over Aeron, all integers little endian. The frame header (checksum, cluster, sender, receiver, boot ID) is
   drawn in PeerFrameDescriptor; a frame holds one message of this schema, and for an append its entries after it:
 
       +==================+==============+===========+===========+===
-      | header (48 bytes)| RaftMessage  | LogEntry  | LogEntry  | …     each: 8 byte messageHeader, block, variable parts
+      | header (48 bytes)| RaftAppend   | LogEntry  | LogEntry  | …     each: 8 byte messageHeader, block, variable parts
       +==================+==============+===========+===========+===
 
   Frames may be lost or late, so every wait for one has a timeout or a retry.
 
-  RAFT. The fields are those of consensus.Message; that class shows which fields each type uses.
+  RAFT. The fields are those of consensus.Message, which describes them. An int8 is 0 or 1.
       leader                                        follower
-        | RaftMessage{APPEND, entryCount=n} LogEntry * n ====> |    bulk stream
-        | <====                      RaftMessage{APPEND_REPLY} |    urgent stream, once the entries are durable
-        | RaftMessage{HEARTBEAT, round}                  ====> |    urgent stream
-        | <====            RaftMessage{HEARTBEAT_REPLY, round} |
+        | RaftAppend{entryCount=n} LogEntry * n          ====> |    bulk stream
+        | <====                                RaftAppendReply |    urgent stream, once the entries are durable
+        | RaftHeartbeat{round}                           ====> |    urgent stream
+        | <====                      RaftHeartbeatReply{round} |
+  A peer gets these messages once it reports diskLevel 5, and until then the same facts in a RaftMessage. A member reads both.
 
   FORWARDING. A follower sends a client's request to the leader unchanged, and the reply comes back
   unchanged, in as many frames as it has:
@@ -72,7 +73,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.peer.codec"
                    id="7380"
-                   version="6"
+                   version="7"
                    semanticVersion="0.1"
                    description="Stele's peer protocol"
                    byteOrder="littleEndian">
@@ -94,7 +95,86 @@
         <type name="releaseName" primitiveType="char" length="32" characterEncoding="US-ASCII"/>
     </types>
 
-    <sbe:message name="RaftMessage" id="1" description="One message of the consensus core">
+    <sbe:message name="RaftVote" id="50" sinceVersion="7" description="Requests a vote, or a pre-vote">
+        <field name="term" id="1" type="int64"/>
+        <field name="logIndex" id="2" type="int64"/>
+        <field name="logTerm" id="3" type="int64"/>
+        <field name="commit" id="4" type="int64"/>
+        <field name="commitTerm" id="5" type="int64"/>
+        <field name="preVote" id="6" type="int8"/>
+        <field name="lowPriority" id="7" type="int8"/>
+        <field name="byTransfer" id="8" type="int8"/>
+    </sbe:message>
+
+    <sbe:message name="RaftVoteReply" id="51" sinceVersion="7" description="Grants or refuses a vote, or a pre-vote">
+        <field name="term" id="1" type="int64"/>
+        <field name="commit" id="2" type="int64"/>
+        <field name="commitTerm" id="3" type="int64"/>
+        <field name="preVote" id="4" type="int8"/>
+        <field name="refused" id="5" type="int8"/>
+    </sbe:message>
+
+    <sbe:message name="RaftAppend" id="52" sinceVersion="7" description="Followed by entryCount LogEntry messages, from logIndex + 1 on">
+        <field name="term" id="1" type="int64"/>
+        <field name="logIndex" id="2" type="int64"/>
+        <field name="logTerm" id="3" type="int64"/>
+        <field name="commit" id="4" type="int64"/>
+        <field name="lossToken" id="5" type="int64"/>
+        <field name="entryCount" id="6" type="int32"/>
+        <field name="wantsReply" id="7" type="int8"/>
+    </sbe:message>
+
+    <sbe:message name="RaftAppendReply" id="53" sinceVersion="7" description="Acknowledges the log up to logIndex, or refuses the append after it">
+        <field name="term" id="1" type="int64"/>
+        <field name="logIndex" id="2" type="int64"/>
+        <field name="retryIndex" id="3" type="int64"/>
+        <field name="retryTerm" id="4" type="int64"/>
+        <field name="lossToken" id="5" type="int64"/>
+        <field name="refused" id="6" type="int8"/>
+        <field name="needsSnapshot" id="7" type="int8"/>
+    </sbe:message>
+
+    <sbe:message name="RaftHeartbeat" id="54" sinceVersion="7" description="The sender still leads">
+        <field name="term" id="1" type="int64"/>
+        <field name="commit" id="2" type="int64"/>
+        <field name="round" id="3" type="int64"/>
+        <field name="roundTripTicks" id="4" type="int64"/>
+        <field name="cannotCommit" id="5" type="int8"/>
+    </sbe:message>
+
+    <sbe:message name="RaftHeartbeatReply" id="55" sinceVersion="7" description="Confirms a round, and says how well the sender would lead">
+        <field name="term" id="1" type="int64"/>
+        <field name="commit" id="2" type="int64"/>
+        <field name="round" id="3" type="int64"/>
+        <field name="syncTicks" id="4" type="int64"/>
+        <field name="diskTicks" id="5" type="int64"/>
+        <field name="leaderPriority" id="6" type="int64"/>
+        <field name="lowPriority" id="7" type="int8"/>
+        <field name="ineligible" id="8" type="int8"/>
+    </sbe:message>
+
+    <sbe:message name="RaftRead" id="56" sinceVersion="7" description="Requests a read index">
+        <field name="term" id="1" type="int64"/>
+        <field name="readAttempt" id="2" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="RaftReadReply" id="57" sinceVersion="7" description="logIndex is the read index">
+        <field name="term" id="1" type="int64"/>
+        <field name="logIndex" id="2" type="int64"/>
+        <field name="readAttempt" id="3" type="int64"/>
+        <field name="refused" id="4" type="int8"/>
+    </sbe:message>
+
+    <sbe:message name="RaftTransfer" id="58" sinceVersion="7" description="Asks the leader to transfer leadership">
+        <field name="term" id="1" type="int64"/>
+        <field name="transferTarget" id="2" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="RaftCampaignNow" id="59" sinceVersion="7" description="Tells the target of a transfer to campaign">
+        <field name="term" id="1" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="RaftMessage" id="1" description="Any Raft message, below feature level 5; see LegacyCodec">
         <field name="term" id="1" type="int64"/>
         <field name="logIndex" id="2" type="int64"/>
         <field name="logTerm" id="3" type="int64"/>

@@ -34,6 +34,9 @@ public final class FeatureLevel {
     /** Only memory limits the outlines that a follower expands at once. An older one aborts those beyond 1,024. */
     public static final int MANY_OUTLINES = 4;
 
+    /** Each type of Raft message has its own layout on the wire. */
+    public static final int RAFT_MESSAGE_TYPES = 5;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

@@ -28,7 +28,6 @@ import io.stele.transport.peer.codec.ForwardedReplyDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.ProvisionalPeerDecoder;
-import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
 import io.stele.transport.peer.codec.StateRequestDecoder;
@@ -180,9 +179,12 @@ final class PeerTraffic implements PeerHandler {
         if (!mayReceive(from, templateId)) {
             return;
         }
-        hasBeenActive |= templateId != RaftMessageDecoder.TEMPLATE_ID && templateId != IntroductionDecoder.TEMPLATE_ID;
+        if (MessageReader.isRaft(templateId)) {
+            step(decode(from, buffer, offset, length), nowNs);
+            return;
+        }
+        hasBeenActive |= templateId != IntroductionDecoder.TEMPLATE_ID;
         switch (templateId) {
-            case RaftMessageDecoder.TEMPLATE_ID -> step(decode(from, buffer, offset, length), nowNs);
             case ForwardedRequestDecoder.TEMPLATE_ID ->
                 pipeline.onForwardedRequest(from, buffer, offset, length, nowNs);
             case ForwardedReplyDecoder.TEMPLATE_ID -> pipeline.onForwardedReply(from, buffer, offset, length, nowNs);

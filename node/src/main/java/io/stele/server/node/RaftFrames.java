@@ -1,8 +1,8 @@
 package io.stele.server.node;
 
+import io.stele.server.peer.MessageReader;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.codec.RaftMessageDecoder;
 import org.agrona.DirectBuffer;
 
 /** Passes on only Raft frames. All others are dropped, which the protocol tolerates like network loss. */
@@ -17,7 +17,7 @@ final class RaftFrames implements PeerHandler {
     @Override
     public void onFrame(long memberId, DirectBuffer buffer, int offset, int length) {
         if (length >= MessageHeaderDecoder.ENCODED_LENGTH
-                && header.wrap(buffer, offset).templateId() == RaftMessageDecoder.TEMPLATE_ID) {
+                && MessageReader.isRaft(header.wrap(buffer, offset).templateId())) {
             handler.onFrame(memberId, buffer, offset, length);
         }
     }

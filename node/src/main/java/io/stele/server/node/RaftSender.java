@@ -5,6 +5,7 @@ import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.server.node.counters.RoundTrips;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.StateView;
@@ -72,7 +73,8 @@ final class RaftSender {
     }
 
     void send(Message message, long nowNs) {
-        if (peers.version(message.to()) == null && message.type() != MessageType.SNAPSHOT) {
+        PeerVersion version = peers.version(message.to());
+        if (version == null && message.type() != MessageType.SNAPSHOT) {
             // The peer's origin is unknown or foreign, and an older release would not check this member's.
             if (message.type() == MessageType.APPEND) {
                 unreachable.addLong(message.to());
@@ -80,7 +82,7 @@ final class RaftSender {
             return;
         }
         if (message.type() == MessageType.APPEND) {
-            append(message);
+            append(message, version.diskLevel());
             return;
         }
         if (message.type() == MessageType.SNAPSHOT) {
@@ -90,11 +92,11 @@ final class RaftSender {
         if (message.type() == MessageType.HEARTBEAT) {
             roundTrips.onSent(message.term(), message.round(), nowNs);
         }
-        writer.write(message);
+        writer.write(message, version.diskLevel());
         peers.send(message.to(), StreamKind.URGENT, writer.buffer(), 0, writer.length());
     }
 
-    private void append(Message message) {
+    private void append(Message message, int receiverLevel) {
         if (!peers.mayReplicateTo(message.to()) || isTooNewForReceiver(message)) {
             unreachable.addLong(message.to());
             return;
@@ -110,7 +112,7 @@ final class RaftSender {
             spare.add(outbox.appends.pollLast());
         }
         PendingAppend append = spare.isEmpty() ? new PendingAppend() : spare.poll();
-        outbox.appends.add(append.set(message));
+        outbox.appends.add(append.set(message, receiverLevel));
         drain(outbox);
     }
 

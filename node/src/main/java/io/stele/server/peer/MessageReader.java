@@ -18,9 +18,10 @@ public final class MessageReader {
     private static final int LENGTH_LENGTH = Integer.BYTES;
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final RaftMessageDecoder decoder = new RaftMessageDecoder();
+    private final RaftMessageDecoder legacy = new RaftMessageDecoder();
     private final LogEntryDecoder entry = new LogEntryDecoder();
     private final Message message = new Message();
+    private final RaftDecoder raft = new RaftDecoder(header, message);
     private DirectBuffer frame;
     private int limit;
 
@@ -33,30 +34,44 @@ public final class MessageReader {
         return header.schemaId() == MessageHeaderDecoder.SCHEMA_ID ? header.templateId() : 0;
     }
 
+    /** Whether {@link #read} takes frames of this template. */
+    public static boolean isRaft(int templateId) {
+        return RaftDecoder.knows(templateId) || templateId == RaftMessageDecoder.TEMPLATE_ID;
+    }
+
     /** Reads a message; it refers to the buffer, and is valid until the next call. */
     public Message read(long from, long to, DirectBuffer buffer, int offset, int length) {
         frame = buffer;
         limit = offset + length;
-        int at = wrapHeader(offset, RaftMessageDecoder.TEMPLATE_ID, RaftMessageDecoder.BLOCK_LENGTH);
-        decoder.wrap(buffer, at, header.blockLength(), header.version());
-        at += header.blockLength();
-        MessageType type = type(decoder.messageType());
-        message.reset(type, from, to, decoder.term());
-        LegacyCodec.decode(decoder, message);
-        int payloadLength = varLength(at);
-        at += LENGTH_LENGTH;
-
-        at = readEntries(at + payloadLength, decoder.entryCount());
+        int templateId = templateId(buffer, offset, length);
+        int at;
+        if (templateId == RaftMessageDecoder.TEMPLATE_ID) {
+            at = readLegacy(from, to, offset);
+        } else {
+            at = wrapHeader(offset, templateId, 0) + header.blockLength();
+            raft.decode(from, to);
+        }
+        at = readEntries(at, message.entryCount());
         if (at != limit) {
             throw new MalformedMessageException("trailing bytes after a Raft message");
         }
         return message;
     }
 
+    private int readLegacy(long from, long to, int offset) {
+        int at = wrapHeader(offset, RaftMessageDecoder.TEMPLATE_ID, RaftMessageDecoder.BLOCK_LENGTH);
+        legacy.wrap(frame, at, header.blockLength(), header.version());
+        message.reset(type(legacy.messageType()), from, to, legacy.term()).entryCount(legacy.entryCount());
+        LegacyCodec.decode(legacy, message);
+        at += header.blockLength();
+        return at + LENGTH_LENGTH + varLength(at);
+    }
+
     private int readEntries(int offset, int count) {
         if (count < 0 || count > ENTRIES_MAX || (count > 0 && message.type() != MessageType.APPEND)) {
             throw new MalformedMessageException(count + " entries in a message");
         }
+        message.entryCount(0); // addEntry counts them
         int at = offset;
         for (int i = 0; i < count; i++) {
             int blockAt = wrapHeader(at, LogEntryDecoder.TEMPLATE_ID, LogEntryDecoder.BLOCK_LENGTH);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.stele.consensus.Message;
 import io.stele.consensus.RaftTrace;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.server.peer.MessageReader;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
 import java.util.SplittableRandom;
@@ -19,8 +20,8 @@ final class PeerTrafficTest {
             SplittableRandom random = new SplittableRandom(1);
             Member follower = cluster.follower();
             cluster.garbler = frame -> {
-                boolean isRaft =
-                        new MessageHeaderDecoder().wrap(frame, 0).templateId() == RaftMessageDecoder.TEMPLATE_ID;
+                boolean isRaft = MessageReader.isRaft(
+                        new MessageHeaderDecoder().wrap(frame, 0).templateId());
                 if (random.nextInt(8) == 0) {
                     frame.wrap(frame, 0, random.nextInt(1, frame.capacity()));
                 } else if (isRaft && random.nextInt(8) == 0) {

@@ -7,17 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.server.peer.MessageReader;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.codec.DigestProbeDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.RaftAppendDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -53,6 +57,27 @@ final class VersionSkewTest {
         List<String> before = files(first);
         assertThrows(UnsupportedVersionException.class, first::start);
         assertEquals(before, files(first));
+    }
+
+    @Test
+    void shouldSendOnlyTheOldFormOfRaftMessagesWhileAMemberCanRollBack() {
+        startOld();
+        Set<Integer> templates = new HashSet<>();
+        cluster.garbler =
+                frame -> templates.add(new MessageHeaderDecoder().wrap(frame, 0).templateId());
+        restart(cluster.members.get(0), NEW);
+        restart(cluster.members.get(1), NEW);
+        assertLevel(OLD);
+        assertEquals(
+                List.of(RaftMessageDecoder.TEMPLATE_ID),
+                templates.stream().filter(MessageReader::isRaft).toList());
+
+        restart(cluster.members.get(2), NEW);
+        assertLevel(NEW);
+        templates.clear();
+        assertEquals("ok", cluster.follower().putNow("key", "value"));
+        assertTrue(templates.contains(RaftAppendDecoder.TEMPLATE_ID)
+                && !templates.contains(RaftMessageDecoder.TEMPLATE_ID));
     }
 
     @Test
@@ -138,8 +163,8 @@ final class VersionSkewTest {
         assertLevel(NEW);
         Member follower = cluster.follower();
         List<String> before = files(follower);
-        int entryType = RaftMessageDecoder.BLOCK_LENGTH + Integer.BYTES + BODY + Long.BYTES;
-        cluster.garbler = frame -> put(frame, RaftMessageDecoder.TEMPLATE_ID, entryType, 77);
+        int entryType = RaftAppendDecoder.BLOCK_LENGTH + BODY + Long.BYTES;
+        cluster.garbler = frame -> put(frame, RaftAppendDecoder.TEMPLATE_ID, entryType, 77);
         cluster.leader().put(1, "key", "value");
         assertStops("unknown type 77");
         assertEquals(before, files(follower));

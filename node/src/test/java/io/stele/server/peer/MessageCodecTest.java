@@ -2,12 +2,14 @@ package io.stele.server.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
+import io.stele.machine.FeatureLevel;
 import io.stele.transport.Crc32c;
 import io.stele.transport.Crc32cAlgebra;
 import io.stele.transport.MalformedMessageException;
@@ -23,8 +25,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MessageCodecTest {
+    private static final int NEW = FeatureLevel.RAFT_MESSAGE_TYPES;
+    private static final int OLD = NEW - 1;
+
     private final Random random = new Random(11);
     private final Map<Long, Integer> verified = new HashMap<>();
     private final MessageWriter writer = new MessageWriter(verified::put);
@@ -72,13 +78,13 @@ final class MessageCodecTest {
     }
 
     /** Returns the frame in hexadecimal. */
-    private String write(Message message) {
+    private String write(Message message, int level) {
         if (message.type() == MessageType.APPEND) {
             Log log = new Log(message.logTerm());
             log.payloads.addAll(Collections.nCopies(99, new byte[] {1, 2, 3}));
-            assertTrue(writer.writeAppend(new PendingAppend().set(message), log));
+            assertTrue(writer.writeAppend(new PendingAppend().set(message, level), log));
         } else {
-            writer.write(message);
+            writer.write(message, level);
         }
         byte[] frame = new byte[writer.length()];
         writer.buffer().getBytes(0, frame);
@@ -96,7 +102,23 @@ final class MessageCodecTest {
         Message message = read(recorded);
 
         assertEquals("5->6 " + meaning, message.toString());
-        assertEquals(withoutVersions(recorded), withoutVersions(write(message)));
+        assertEquals(withoutVersions(recorded), withoutVersions(write(message, OLD)));
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/raft-messages-0.6.0.csv")
+    void shouldCarryTheSameFactsInTheCurrentForm(String meaning, String recorded) {
+        String current = write(read(recorded), NEW);
+
+        assertEquals("5->6 " + meaning, read(current).toString());
+        assertTrue(current.length() <= recorded.length());
+        assertEquals(withoutVersions(recorded), withoutVersions(write(read(current), OLD)), "for an older follower");
+        for (int length = 0; length < current.length(); length += 2) {
+            String cut = current.substring(0, length);
+            assertThrows(MalformedMessageException.class, () -> read(cut));
+        }
+        String emptyBlock = "0000" + current.substring(4, 16);
+        assertThrows(MalformedMessageException.class, () -> read(emptyBlock));
     }
 
     @Test
@@ -113,7 +135,7 @@ final class MessageCodecTest {
                 .commit(2)
                 .wantsReply(true)
                 .entryCount(7);
-        assertTrue(writer.writeAppend(new PendingAppend().set(append), log));
+        assertTrue(writer.writeAppend(new PendingAppend().set(append, NEW), log));
         Message read = read();
         assertEquals(append.toString(), read.toString());
         assertEquals(7, read.entries().count());
@@ -125,12 +147,12 @@ final class MessageCodecTest {
             assertEquals(4 + i, entry.logIndex());
             assertEquals(4, entry.term());
         }
-        assertTrue(writer.writeAppend(new PendingAppend().set(append), log), "held");
+        assertTrue(writer.writeAppend(new PendingAppend().set(append, NEW), log), "held");
         assertEquals(append.toString(), read().toString());
         append.entryCount(8);
-        assertFalse(writer.writeAppend(new PendingAppend().set(append), log), "beyond the log");
+        assertFalse(writer.writeAppend(new PendingAppend().set(append, NEW), log), "beyond the log");
         append.log(3, 5).entryCount(1);
-        assertFalse(writer.writeAppend(new PendingAppend().set(append), log), "another entry in its place");
+        assertFalse(writer.writeAppend(new PendingAppend().set(append, NEW), log), "another entry in its place");
     }
 
     @Test
@@ -148,7 +170,7 @@ final class MessageCodecTest {
             verified.clear();
             Message append = new Message().reset(MessageType.APPEND, 5, 6, term).entryCount(expected.size());
 
-            assertTrue(writer.writeAppend(new PendingAppend().set(append), log));
+            assertTrue(writer.writeAppend(new PendingAppend().set(append, NEW), log));
 
             assertEquals(expected, verified);
             assertEquals(append.toString(), read().toString());
@@ -160,17 +182,20 @@ final class MessageCodecTest {
         }
     }
 
-    @Test
-    void shouldRejectMalformedMessages() {
+    @ParameterizedTest
+    @ValueSource(ints = {OLD, NEW})
+    void shouldRejectMalformedMessages(int level) {
         Log log = new Log(4);
         log.payloads.add(new byte[30]);
         log.payloads.add(new byte[300]);
         writer.writeAppend(
                 new PendingAppend()
-                        .set(new Message()
-                                .reset(MessageType.APPEND, 5, 6, 9)
-                                .log(0, 0)
-                                .entryCount(2)),
+                        .set(
+                                new Message()
+                                        .reset(MessageType.APPEND, 5, 6, 9)
+                                        .log(0, 0)
+                                        .entryCount(2),
+                                level),
                 log);
         int whole = writer.length();
         int refused = 0;

@@ -7,7 +7,6 @@ import io.stele.simulator.cluster.check.DurabilityCheck;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
-import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
 import org.agrona.DirectBuffer;
 
@@ -36,8 +35,7 @@ final class ObservedPeers extends ForwardingPeerLink {
 
     @Override
     public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
-        if (streamKind == StreamKind.URGENT
-                && reader.templateId(buffer, offset, length) == RaftMessageDecoder.TEMPLATE_ID) {
+        if (streamKind == StreamKind.URGENT && MessageReader.isRaft(reader.templateId(buffer, offset, length))) {
             Message message = reader.read(0, memberId, buffer, offset, length);
             durabilityCheck.onSend(message);
         }

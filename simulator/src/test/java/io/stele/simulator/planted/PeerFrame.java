@@ -1,9 +1,15 @@
 package io.stele.simulator.planted;
 
+import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
+import io.stele.consensus.log.Entry;
+import io.stele.consensus.log.LogReader;
+import io.stele.machine.FeatureLevel;
+import io.stele.server.peer.MessageReader;
+import io.stele.server.peer.MessageWriter;
+import io.stele.server.peer.PendingAppend;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.codec.RaftMessageDecoder;
-import io.stele.transport.peer.codec.RaftMessageEncoder;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -13,30 +19,67 @@ final class PeerFrame {
 
     final UnsafeBuffer bytes;
     final int templateId;
-    private final RaftMessageDecoder decoder = new RaftMessageDecoder();
-    private final RaftMessageEncoder encoder = new RaftMessageEncoder();
+    private final Message message;
 
     PeerFrame(DirectBuffer buffer, int offset, int length) {
         byte[] copy = new byte[length];
         buffer.getBytes(offset, copy);
         bytes = new UnsafeBuffer(copy);
-        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(bytes, 0);
-        templateId = header.templateId();
-        if (templateId == RaftMessageDecoder.TEMPLATE_ID) {
-            decoder.wrap(bytes, BODY, header.blockLength(), header.version());
-            encoder.wrap(bytes, BODY);
-        }
+        templateId = new MessageHeaderDecoder().wrap(bytes, 0).templateId();
+        message = MessageReader.isRaft(templateId)
+                ? new MessageReader().read(0, 0, new UnsafeBuffer(copy), 0, length)
+                : null;
     }
 
     boolean is(MessageType type) {
-        return templateId == RaftMessageDecoder.TEMPLATE_ID && decoder.messageType() == type.code();
+        return message != null && message.type() == type;
     }
 
-    RaftMessageDecoder raft() {
-        return decoder;
+    Message raft() {
+        return message;
     }
 
-    RaftMessageEncoder change() {
-        return encoder;
+    /** Changes the Raft message, and encodes it again. */
+    void change(Consumer<Message> change) {
+        change.accept(message);
+        MessageWriter writer = new MessageWriter((logIndex, crc) -> {});
+        if (is(MessageType.APPEND)) {
+            writer.writeAppend(new PendingAppend().set(message, FeatureLevel.CURRENT), new Carried(message));
+        } else {
+            writer.write(message, FeatureLevel.CURRENT);
+        }
+        bytes.wrap(new byte[writer.length()]);
+        bytes.putBytes(0, writer.buffer(), 0, writer.length());
+    }
+
+    /** The part of the leader's log that an append carries. */
+    private record Carried(Message append) implements LogReader {
+        @Override
+        public long firstIndex() {
+            return append.logIndex() + 1;
+        }
+
+        @Override
+        public long lastIndex() {
+            return append.logIndex() + append.entryCount();
+        }
+
+        @Override
+        public long term(long logIndex) {
+            return logIndex == append.logIndex()
+                    ? append.logTerm()
+                    : at(logIndex).term();
+        }
+
+        @Override
+        public boolean read(long logIndex, Entry into) {
+            Entry entry = at(logIndex);
+            into.wrap(logIndex, entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
+            return true;
+        }
+
+        private Entry at(long logIndex) {
+            return append.entries().get((int) (logIndex - firstIndex()));
+        }
     }
 }

@@ -2,7 +2,9 @@ package io.stele.simulator.planted;
 
 import static io.stele.simulator.planted.Search.search;
 
+import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
+import io.stele.consensus.log.Entry;
 import io.stele.simulator.Ports;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.cluster.Profile;
@@ -25,7 +27,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +34,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PlantedPeerBugsTest {
 
-    private static Supplier<Flaw> changingMessages(MessageType type, Consumer<PeerFrame> change) {
-        return changingFrames(frame -> frame.is(type), change);
+    private static Supplier<Flaw> changingMessages(MessageType type, Consumer<Message> change) {
+        return changingFrames(frame -> frame.is(type), frame -> frame.change(change));
     }
 
     private static Supplier<Flaw> changingFrames(Predicate<PeerFrame> selected, Consumer<PeerFrame> change) {
@@ -58,9 +59,9 @@ class PlantedPeerBugsTest {
     /** A member acknowledges one entry more than it has synced. */
     @Test
     void shouldFindThatOneEntryTooManyIsAcknowledged() {
-        search(Profile.FAULTS, "acknowledged is durable").inPeers(changingMessages(MessageType.APPEND_REPLY, frame -> {
-            if (frame.raft().flag() == 0) {
-                frame.change().logIndex(frame.raft().logIndex() + 1);
+        search(Profile.FAULTS, "acknowledged is durable").inPeers(changingMessages(MessageType.APPEND_REPLY, reply -> {
+            if (!reply.refused()) {
+                reply.log(reply.logIndex() + 1, 0);
             }
         }));
     }
@@ -70,15 +71,14 @@ class PlantedPeerBugsTest {
     void shouldFindThatARejectedAppendIsAcknowledged() {
         search(Profile.ELECTIONS, "acknowledged is durable", "committed is durable")
                 .inPeers(changingMessages(
-                        MessageType.APPEND_REPLY, frame -> frame.change().flag((byte) 0)));
+                        MessageType.APPEND_REPLY, reply -> reply.refused(false).needsSnapshot(false)));
     }
 
     /** A member votes for every candidate. */
     @Test
     void shouldFindThatEveryCandidateGetsAVote() {
         search(Profile.ELECTIONS, "vote durable", "one vote")
-                .inPeers(changingMessages(
-                        MessageType.VOTE_REPLY, frame -> frame.change().flag((byte) 0)));
+                .inPeers(changingMessages(MessageType.VOTE_REPLY, reply -> reply.refused(false)));
     }
 
     /** A leader tells every member its own commit index, whatever the member is known to hold. */
@@ -93,7 +93,7 @@ class PlantedPeerBugsTest {
                     commit = Math.max(
                             commit, frame.raft().logIndex() + frame.raft().entryCount());
                 } else if (frame.is(MessageType.HEARTBEAT)) {
-                    frame.change().commit(commit);
+                    frame.change(heartbeat -> heartbeat.commit(commit));
                 }
                 return true;
             }
@@ -104,9 +104,7 @@ class PlantedPeerBugsTest {
     @Test
     void shouldFindThatAppendsCommitTooMuch() {
         search(Profile.FAULTS, "commit:")
-                .inPeers(changingMessages(
-                        MessageType.APPEND,
-                        frame -> frame.change().commit(frame.raft().commit() + 1)));
+                .inPeers(changingMessages(MessageType.APPEND, append -> append.commit(append.commit() + 1)));
     }
 
     /** The incarnation handshake never reports a rollback. */
@@ -153,7 +151,7 @@ class PlantedPeerBugsTest {
             @Override
             boolean onReceive(long from, PeerFrame frame) {
                 if (frame.is(MessageType.READ_REPLY)) {
-                    frame.change().logIndex(0);
+                    frame.change(reply -> reply.log(0, 0));
                 }
                 return true;
             }
@@ -168,10 +166,8 @@ class PlantedPeerBugsTest {
             boolean onSend(long to, PeerFrame frame) {
                 if (frame.is(MessageType.HEARTBEAT)) {
                     PeerFrame answer = new PeerFrame(frame.bytes, 0, frame.bytes.capacity());
-                    answer.change()
-                            .messageType(MessageType.HEARTBEAT_REPLY.code())
-                            .commit(0)
-                            .flag((byte) 0);
+                    answer.change(reply -> reply.reset(MessageType.HEARTBEAT_REPLY, to, 0, reply.term())
+                            .round(frame.raft().round()));
                     forged.add(new Incoming(to, answer.bytes));
                 }
                 return true;
@@ -266,7 +262,7 @@ class PlantedPeerBugsTest {
     void shouldFindThatRejectedAppendsAreNotAnswered() {
         search(Profile.ELECTIONS, "liveness")
                 .inPeers(droppingMessages(frame ->
-                        !frame.is(MessageType.APPEND_REPLY) || frame.raft().flag() == 0));
+                        !frame.is(MessageType.APPEND_REPLY) || !frame.raft().refused()));
     }
 
     /** Followers do not reply to heartbeats. */
@@ -317,14 +313,11 @@ class PlantedPeerBugsTest {
     /** Entries are sent with the term of the message instead of their own. */
     @Test
     void shouldFindThatEntriesAreSentUnderNewTerms() {
-        search(Profile.ELECTIONS, "log matching", "commit:").inPeers(changingMessages(MessageType.APPEND, frame -> {
-            UnsafeBuffer bytes = frame.bytes;
-            int at = PeerFrame.BODY + frame.raft().sbeBlockLength() + Integer.BYTES;
-            for (int i = 0; i < frame.raft().entryCount(); i++) {
-                int termAt = at + PeerFrame.BODY;
-                bytes.putLong(termAt, frame.raft().term(), java.nio.ByteOrder.LITTLE_ENDIAN);
-                int lengthAt = termAt + io.stele.transport.peer.codec.LogEntryDecoder.BLOCK_LENGTH;
-                at = lengthAt + Integer.BYTES + bytes.getInt(lengthAt, java.nio.ByteOrder.LITTLE_ENDIAN);
+        search(Profile.ELECTIONS, "log matching", "commit:").inPeers(changingMessages(MessageType.APPEND, append -> {
+            for (int i = 0; i < append.entryCount(); i++) {
+                Entry entry = append.entries().get(i);
+                entry.wrap(
+                        entry.logIndex(), append.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
             }
         }));
     }
