@@ -1,0 +1,133 @@
+package io.stele.server.node.lineage;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.storage.wal.ClusterOrigin;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The bytes of a {@link LineageReport}, in a probe's reply and in files. Little endian. Readers ignore what follows the
+ * last history.
+ *
+ * <pre>
+ *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own history | count superseded ones | lost to, if lost |
+ *  history  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
+ *  member   | length, 4 | a MemberRecord |
+ * </pre>
+ */
+public final class LineageDescriptor {
+    public static final int LENGTH_MAX = 16 * 1024 * 1024;
+
+    private static final int MEMBERS_MAX = 1024;
+
+    private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    private int limit = Integer.BYTES;
+
+    private LineageDescriptor() {}
+
+    public static byte[] encode(LineageReport report) {
+        LineageDescriptor writer = new LineageDescriptor();
+        Lineage lineage = report.lineage();
+        writer.putInt(lineage.superseded().size());
+        writer.putInt(lineage.lostTo() == null ? 0 : 1);
+        writer.putHistory(report.member());
+        lineage.superseded().forEach(writer::putHistory);
+        if (lineage.lostTo() != null) {
+            writer.putHistory(lineage.lostTo());
+        }
+        byte[] bytes = Arrays.copyOf(writer.out.byteArray(), writer.limit);
+        ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN).putInt(checksum(bytes));
+        return bytes;
+    }
+
+    /** Throws an {@link IllegalArgumentException} for anything but a report. */
+    public static LineageReport decode(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
+        try {
+            if (in.getInt() != checksum(bytes)) {
+                throw new IllegalArgumentException("the lineage has a wrong checksum");
+            }
+            int count = count(in, Lineage.SUPERSEDED_MAX);
+            boolean isLost = count(in, 1) == 1;
+            MemberHistory own = history(in);
+            List<MemberHistory> superseded = new ArrayList<>();
+            while (superseded.size() < count) {
+                superseded.add(history(in));
+            }
+            return new LineageReport(own, new Lineage(superseded, isLost ? history(in) : null));
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("the lineage is cut off", e);
+        }
+    }
+
+    private void putHistory(MemberHistory history) {
+        putLong(history.clusterId());
+        putLong(history.origin().id());
+        putInt(history.origin().status().code());
+        putInt(history.featureLevel());
+        putInt(history.members().size());
+        putMember(new MemberRecord(history.memberId(), "", history.peerUrls(), List.of()));
+        history.members().forEach(this::putMember);
+    }
+
+    private void putMember(MemberRecord member) {
+        int length = member.encode(out, limit + Integer.BYTES);
+        putInt(length);
+        limit += length;
+    }
+
+    private void putInt(int value) {
+        out.putInt(limit, value, LITTLE_ENDIAN);
+        limit += Integer.BYTES;
+    }
+
+    private void putLong(long value) {
+        out.putLong(limit, value, LITTLE_ENDIAN);
+        limit += Long.BYTES;
+    }
+
+    private static MemberHistory history(ByteBuffer in) {
+        long clusterId = in.getLong();
+        ClusterOrigin origin = new ClusterOrigin(in.getLong(), ClusterOrigin.Status.of(in.getInt()));
+        int featureLevel = in.getInt();
+        int count = count(in, MEMBERS_MAX);
+        MemberRecord self = member(in);
+        List<MemberRecord> members = new ArrayList<>();
+        while (members.size() < count) {
+            members.add(member(in));
+        }
+        return new MemberHistory(clusterId, origin, self.memberId(), self.peerUrls(), members, featureLevel);
+    }
+
+    private static MemberRecord member(ByteBuffer in) {
+        byte[] bytes = new byte[count(in, in.remaining())];
+        in.get(bytes);
+        MemberRecord member = MemberRecord.decode(new UnsafeBuffer(bytes), 0, bytes.length);
+        if (member.peerUrls() == null) {
+            throw new IllegalArgumentException("the lineage has a member without peer URLs");
+        }
+        return member;
+    }
+
+    private static int count(ByteBuffer in, int max) {
+        int count = in.getInt();
+        if (count < 0 || count > max) {
+            throw new IllegalArgumentException("the lineage has a count of " + count + ", not 0 to " + max);
+        }
+        return count;
+    }
+
+    private static int checksum(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
+        return (int) crc.getValue();
+    }
+}
