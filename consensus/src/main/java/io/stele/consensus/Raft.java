@@ -200,6 +200,18 @@ public final class Raft implements Leadership, Proposer {
         trace.onTruncate(config.memberId(), log.committed() + 1);
     }
 
+    /**
+     * Appends an entry of the current term, as if this member had led that term and been deposed at once. Returns its
+     * index. Safe only if every member has durably given up its vote in this term for this one purpose, and then had
+     * no newer log.
+     */
+    public long appendUnelected(byte type, DirectBuffer payload, int offset, int length) {
+        assert !readyTaken && state.leaderId() == 0 && log.lastTerm() < state.term();
+        long logIndex = log.append(state.term(), type, payload, offset, length);
+        trace.onAppend(config.memberId(), logIndex, state.term());
+        return logIndex;
+    }
+
     /** Whether a vote floor is in force. */
     public boolean hasVoteFloor() {
         return state.hasVoteFloor();
@@ -410,6 +422,11 @@ public final class Raft implements Leadership, Proposer {
     @Override
     public long lastIndex() {
         return log.lastIndex();
+    }
+
+    /** The term of the entry at the durable index. */
+    public long durableTerm() {
+        return log.term(log.durable());
     }
 
     public long lastTerm() {

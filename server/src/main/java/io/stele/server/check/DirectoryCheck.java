@@ -10,6 +10,7 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.server.node.DirectoryVersions;
 import io.stele.server.node.state.SetAsideStates;
 import io.stele.server.node.state.SnapshotInstall;
+import io.stele.server.node.survivor.Survivor;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageCheck;
@@ -52,7 +53,15 @@ public final class DirectoryCheck {
         if (pagesAreIntact) {
             part("state", this::checkState);
         }
+        if (Superblock.exists(files)) {
+            part("recovery", () -> describeSurvivor(pagesAreIntact));
+        }
         return problems;
+    }
+
+    private void describeSurvivor(boolean pagesAreIntact) {
+        Survivor stored = StoredSurvivor.read(files);
+        progress.accept("recovery: " + new Survivor(stored.log(), stored.isFenced() || !pagesAreIntact).describe());
     }
 
     private boolean part(String name, Runnable check) {

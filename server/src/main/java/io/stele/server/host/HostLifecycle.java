@@ -3,6 +3,7 @@ package io.stele.server.host;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.lifecycle.Roster;
+import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
@@ -75,7 +76,7 @@ public final class HostLifecycle {
 
     /** Throws unless this host may begin a new cluster now. */
     public void check(RecoveryRequest.Kind kind, List<String> lost) {
-        Survey survey = survey();
+        Survey survey = kind == RecoveryRequest.Kind.RECOVER ? surveyWithOwnLog() : survey();
         Set<String> others = new TreeSet<>();
         members.forEach(member -> others.add(member.name()));
         survey.pods().forEach(list -> list.members().forEach(member -> others.add(member.name())));
@@ -113,10 +114,21 @@ public final class HostLifecycle {
         RecoveryRequest request =
                 new RecoveryRequest(RecoveryRequest.Kind.RECOVER, Files.readAllLines(file), ageMs > REQUEST_AGE_MS_MAX);
         VolumeState.Data data = host.hasData() ? VolumeState.Data.UNREADABLE : VolumeState.Data.NONE;
-        StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), survey());
+        StartRule.Decision decision = StartRule.decide(SELF, new VolumeState(data, false, request), surveyWithOwnLog());
         Owner.delete(file);
         LOG.warn("stele recover: {}", forHosts(decision.reason()));
         return decision.action() == StartRule.Action.RECOVER;
+    }
+
+    private Survey surveyWithOwnLog() {
+        return host.hasData()
+                ? StoredMember.addTo(
+                        survey(),
+                        SELF,
+                        host.config().dataDirectory(),
+                        host.config().optional().walDirectory(),
+                        new Roster(members, members.size()))
+                : survey();
     }
 
     private Survey survey() {

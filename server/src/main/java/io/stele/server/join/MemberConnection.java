@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.Version;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.Survivor;
 import io.stele.transport.ApiError;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
@@ -136,11 +138,14 @@ public final class MemberConnection implements AutoCloseable {
                 .correlationId(++correlationId);
         StatusReplyDecoder reply = new StatusReplyDecoder()
                 .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header);
-        return new Status(reply.raftIndex(), reply.flags().more());
+        Survivor survivor = header.blockLength() > StatusReplyDecoder.fencedEncodingOffset()
+                ? new Survivor(new LogEnd(reply.durableTerm(), reply.durableIndex()), reply.fenced() != 0)
+                : null;
+        return new Status(survivor, reply.flags().more());
     }
 
-    /** The part of a member's status that a survey needs. */
-    public record Status(long commitIndex, boolean isInviting) {}
+    /** The part of a member's status that a survey needs. Releases up to 0.6.0 report no survivor. */
+    public record Status(Survivor survivor, boolean isInviting) {}
 
     /** With {@code linearizable}, a quorum must confirm the list. */
     public MemberList members(boolean linearizable) throws IOException {

@@ -2,6 +2,7 @@ package io.stele.server.lifecycle;
 
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
+import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.StartRule.Decision;
@@ -60,6 +61,12 @@ public final class PodStart {
                         readData(), volume.isBootstrapping(), volume.request(System.currentTimeMillis()));
                 publish(state.report());
                 Survey survey = surveyor.surveyWithout(self, state.request() != null);
+                if (state.request() != null
+                        && state.request().kind() == RecoveryRequest.Kind.RECOVER
+                        && data.exists()) {
+                    survey = StoredMember.addTo(
+                            survey, self, volume.data(), config.optional().walDirectory(), roster);
+                }
                 if (volume.dataFiles().equals(dataFiles)
                         && Objects.equals(state.request(), volume.request(System.currentTimeMillis()))) {
                     flags = take(StartRule.decide(self, state, survey), survey);

@@ -3,21 +3,26 @@ package io.stele.server.lifecycle;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
+import io.stele.server.check.StoredSurvivor;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.Sighting;
+import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeReport;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
 import io.stele.server.node.DirectoryVersions;
 import io.stele.server.node.state.SetAsideStates;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.Survivor;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.wal.Superblock;
-import io.stele.storage.wal.WalSalvage;
 import io.stele.transport.PrintableText;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -27,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Reads whose data a stopped member's directory holds. The stored member list binds a volume to its roster: it names
  * the peers that the member would contact. A member without a readable list asks the pods of the present roster.
  */
-final class StoredMember {
+public final class StoredMember {
     private static final Logger LOG = LoggerFactory.getLogger(StoredMember.class);
 
     private StoredMember() {}
@@ -79,19 +84,33 @@ final class StoredMember {
             return new Data(true, known.clusterId(), id, !members.isEmpty(), null);
         }
         String url = own == null ? "an address of another roster" : PrintableText.of(String.join(",", own.peerUrls()));
-        WalSalvage log = examineLog(directory, walDirectory);
-        long lastIndex = log.lastIndex() == WalSalvage.UNKNOWN ? 0 : log.lastIndex();
+        LogEnd log = survivor(directory, walDirectory).log();
         return new Data(
                 true,
                 known.clusterId(),
                 id,
                 true,
-                new VolumeReport(known.clusterId(), id, url, log.lastTerm(), lastIndex, voters));
+                new VolumeReport(known.clusterId(), id, url, log.term(), log.index(), voters));
     }
 
-    private static WalSalvage examineLog(Path directory, Path walDirectory) {
+    /** For a recovery: adds the log on this pod's disk to a survey in which its member is stopped and others run. */
+    public static Survey addTo(Survey survey, int self, Path directory, Path walDirectory, Roster roster) {
+        if (survey.pod(self).state() != Sighting.State.NO_MEMBER || !survey.hasMember()) {
+            return survey;
+        }
+        long clusterId = read(directory, walDirectory, roster, peerUrls -> true).clusterId();
+        if (clusterId == 0) {
+            return survey;
+        }
+
+        List<Sighting> pods = new ArrayList<>(survey.pods());
+        pods.set(self, survey.pod(self).withStored(clusterId, survivor(directory, walDirectory)));
+        return new Survey(pods, survey.replicas());
+    }
+
+    private static Survivor survivor(Path directory, Path walDirectory) {
         try (FileStore files = WalDirectory.attach(DiskFileStore.openExisting(directory), directory, walDirectory, 0)) {
-            return WalSalvage.examine(files);
+            return StoredSurvivor.read(files);
         }
     }
 }

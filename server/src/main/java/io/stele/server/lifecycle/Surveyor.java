@@ -153,7 +153,7 @@ public final class Surveyor {
                 state,
                 member.clusterId(),
                 member.memberId(),
-                status.commitIndex(),
+                status.survivor(),
                 listed,
                 "",
                 null,

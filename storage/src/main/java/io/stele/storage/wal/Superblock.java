@@ -217,6 +217,14 @@ public final class Superblock implements AutoCloseable {
         return (content.flags & SuperblockContent.FLAG_STATE_LOST) != 0;
     }
 
+    /** The same for a data directory, read without writing. */
+    public static boolean isStateLost(FileStore store) {
+        try (Superblock superblock = new Superblock(store.open(NAME))) {
+            superblock.load();
+            return superblock.isStateLost();
+        }
+    }
+
     /** The member's incarnation number; 0 if none was saved. */
     public long incarnation() {
         return content.incarnation;

@@ -22,10 +22,14 @@ public final class WalSalvage {
     /** Returned by {@link #lastIndex} when no readable header shows where the log ended. */
     public static final long UNKNOWN = Long.MAX_VALUE / 2;
 
+    /** The entries before the first damage, which {@link #cut} keeps. */
+    public record Prefix(long firstIndex, long lastIndex, long lastTerm) {}
+
     private final FileStore store;
     private final Checksum checksum = new Checksum();
     private long wholeGeneration = -1;
     private int wholeOffset;
+    private Prefix prefix = new Prefix(1, 0, 0);
     private long lastIndex;
     private long lastTerm;
     private long knownTo;
@@ -101,6 +105,8 @@ public final class WalSalvage {
         if (scanner.begun()) {
             wholeGeneration = WalDescriptor.generation(scanner.endPosition());
             wholeOffset = WalDescriptor.offset(scanner.endPosition());
+            EntryIndex entries = scanner.entries();
+            prefix = new Prefix(entries.firstIndex(), entries.lastIndex(), entries.lastTerm());
         }
     }
 
@@ -122,6 +128,10 @@ public final class WalSalvage {
             lastTerm = term;
             lastIndex = index;
         }
+    }
+
+    public Prefix prefix() {
+        return prefix;
     }
 
     /** An upper bound on the index at which the log ended; {@link #UNKNOWN} if there is none. */

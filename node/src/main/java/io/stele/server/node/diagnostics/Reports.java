@@ -10,6 +10,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
+import io.stele.server.node.survivor.Survivor;
 import io.stele.server.node.usage.Accounts;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.DefragmentReplyEncoder;
@@ -24,6 +25,7 @@ import org.agrona.ExpandableDirectByteBuffer;
 /** Answers the requests in which a member reports on itself. None of them needs a quorum. */
 public final class Reports {
     private final NodeConfig config;
+    private final ReplicatedLog log;
     private final MemberLevel level;
     private final RaftStatus raft;
     private final StateView state;
@@ -49,11 +51,13 @@ public final class Reports {
         this.quorum = quorum;
         this.metrics = metrics;
         this.statusPage = statusPage;
+        this.log = log;
         level = log.level();
         raft = log.status();
     }
 
     public void status(Envelope request) {
+        Survivor survivor = new Survivor(log.durableEnd(), state.isFenced());
         encoder.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(request.correlationId())
                 .revision(state.machine().revision())
@@ -69,12 +73,15 @@ public final class Reports {
                 .downgradeMajor((short) state.machine().downgrade().major())
                 .downgradeMinor((short) state.machine().downgrade().minor())
                 .memberFeatureLevel(level.offered())
-                .clusterFeatureLevel(state.machine().featureLevel());
+                .clusterFeatureLevel(state.machine().featureLevel())
+                .durableTerm(survivor.log().term())
+                .durableIndex(survivor.log().index())
+                .fenced((short) (survivor.isFenced() ? 1 : 0));
         encoder.flags()
                 .clear()
                 .learner(raft.membership().isLearner(raft.memberId()))
                 .more(request.origin() == Origin.PEER_PORT && config.inviting().getAsBoolean());
-        encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(errors());
+        encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(errors(survivor));
         responder.complete(request, buffer, 0, encoder.limit());
     }
 
@@ -119,7 +126,7 @@ public final class Reports {
     }
 
     /** One line each: etcd's errors and alarms, then Stele's own. */
-    private String errors() {
+    private String errors(Survivor survivor) {
         StringJoiner errors = new StringJoiner("\n");
         if (raft.leaderId() == 0) {
             errors.add(ApiError.NO_LEADER.text());
@@ -138,6 +145,9 @@ public final class Reports {
         }
         if (quorum.problem() != null) {
             errors.add("stele: " + quorum.problem());
+        }
+        if (!raft.isLed() && !raft.isLeader()) {
+            errors.add("stele: " + survivor.describe());
         }
         return errors.toString();
     }

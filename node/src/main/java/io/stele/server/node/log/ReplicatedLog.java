@@ -17,10 +17,12 @@ import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.server.node.survivor.LogEnd;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalSalvage;
+import org.agrona.DirectBuffer;
 
 /**
  * Owns Raft, the WAL and the fsync progress. Used by the node's thread.
@@ -207,6 +209,27 @@ public final class ReplicatedLog {
         authFloor.moveTo(WalSalvage.UNKNOWN, term);
     }
 
+    /** The vote floor that is in force; {@link LogEnd#EMPTY}, which every log reaches, if there is none. */
+    public LogEnd voteFloor() {
+        return raft.hasVoteFloor() ? new LogEnd(metadata.voteFloorTerm(), metadata.voteFloorIndex()) : LogEnd.EMPTY;
+    }
+
+    /** Enters a later term, in which this member votes for no candidate. {@link #isSettledIn} shows when that holds. */
+    public void reserveTerm(long term) {
+        assert term > raft.term();
+        raft.abstainThrough(term);
+    }
+
+    /** Whether the member is in this term, and the term and all entries are durable. */
+    public boolean isSettledIn(long term) {
+        return raft.term() == term && metadata.term() == term && raft.durableIndex() == raft.lastIndex();
+    }
+
+    /** See {@link Raft#appendUnelected}. Returns 0 if the WAL has no room now. */
+    public long appendUnelected(byte type, DirectBuffer payload, int length) {
+        return canAppend(length) && reserve(length) ? raft.appendUnelected(type, payload, 0, length) : 0;
+    }
+
     /** See {@link Raft#discardUncommitted}. No restart brings back an entry once this method has returned. */
     public void discardUncommitted() {
         long first = raft.commitIndex() + 1;
@@ -246,6 +269,11 @@ public final class ReplicatedLog {
     /** The term of an entry; negative if the WAL does not hold it. */
     public long termAt(long logIndex) {
         return wal.term(logIndex);
+    }
+
+    /** The last entry that a restart would find. */
+    public LogEnd durableEnd() {
+        return new LogEnd(raft.durableTerm(), raft.durableIndex());
     }
 
     public long appendedIndex() {

@@ -1,6 +1,9 @@
 package io.stele.server.lifecycle.rules;
 
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
+import io.stele.server.node.survivor.LogEnd;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,21 +18,10 @@ public final class RecoveryRule {
 
     /** Why the operator's command must refuse the request; null if it may accept it. */
     public static String refusal(RecoveryRequest request, int self, boolean hasData, Survey survey) {
-        Sighting own = survey.pod(self);
-        String refusal = refusalAtStart(request, self, hasData, own.misplaced(), survey);
-        if (refusal != null || request.kind() != Kind.RECOVER) {
-            return refusal;
-        }
-        List<Sighting> survivors =
-                survey.concerned(pod -> pod.hasMember() && !request.lostPods().contains(pod.name()));
-        if (!own.hasMember() && !survivors.isEmpty()) {
-            return "the member of " + own.name() + " does not answer, so its data cannot be compared with that of "
-                    + Survey.describe(survivors) + "; start it, or recover from one of those, or name them in --lost";
-        }
-        return newerSurvivor(own, request.lostPods(), survey);
+        return refusalAtStart(request, self, hasData, survey.pod(self).misplaced(), survey);
     }
 
-    /** The checks that a pod repeats once its member has stopped, just before it follows the request. */
+    /** A pod repeats the checks once its member has stopped, just before it follows the request. */
     static String refusalAtStart(
             RecoveryRequest request, int self, boolean hasData, VolumeReport misplaced, Survey survey) {
         if (request.isExpired()) {
@@ -65,10 +57,14 @@ public final class RecoveryRule {
                             && (survey.isRunning(list, pod) || (pod == self && hasData)));
             if (availableCount >= list.majority()) {
                 return "a majority of the voters that " + list.name() + " lists is available, and should elect a"
-                        + " leader; if it does not, read their logs and name the damaged members in --lost";
+                        + " leader; if it does not, follow their /health, or name the damaged members in --lost";
             }
         }
-        return moved == null ? null : newerVolume(moved, lost, survey);
+        return switch (request.kind()) {
+            case RECOVER -> newerSurvivor(survey.pod(self), lost, survey);
+            case MOVE -> newerVolume(moved, lost, survey);
+            case RESTORE -> null;
+        };
     }
 
     /** The name and a description of each other pod or voter whose data the survey does not show. */
@@ -107,7 +103,7 @@ public final class RecoveryRule {
         for (Sighting pod : survey.pods()) {
             if (movesWith(pod, own)
                     && !lost.contains(pod.name())
-                    && pod.volume().isNewerThan(newest == null ? own : newest.volume())) {
+                    && pod.volume().log().isNewerThan((newest == null ? own : newest.volume()).log())) {
                 newest = pod;
             }
         }
@@ -115,18 +111,40 @@ public final class RecoveryRule {
     }
 
     private static String newerSurvivor(Sighting own, List<String> lost, Survey survey) {
-        Sighting newest = own;
-        for (Sighting other : survey.pods()) {
-            if (own.hasMember()
-                    && other.clusterId() == own.clusterId()
-                    && other.commitIndex() > newest.commitIndex()
-                    && !lost.contains(other.name())) {
-                newest = other;
-            }
+        if (own.survivor() != null && own.survivor().isFenced()) {
+            return "the state of " + own.name() + " is damaged; recover from another member, or restore a backup";
         }
-        return newest.name().equals(own.name())
-                ? null
-                : newest.name() + " has newer data (Raft index " + newest.commitIndex() + ", here " + own.commitIndex()
-                        + "); recover from that pod, or name it in --lost";
+        List<Sighting> others = survey.pods().stream()
+                .filter(pod -> pod.hasMember() && !pod.name().equals(own.name()) && !lost.contains(pod.name()))
+                .filter(pod -> own.clusterId() == 0 || pod.clusterId() == own.clusterId())
+                .toList();
+        if (others.isEmpty()) {
+            return null;
+        }
+        if (!own.hasMember() && own.survivor() == null) {
+            return "the member of " + own.name() + " does not answer, so its data cannot be compared with that of "
+                    + Survey.describe(others) + "; start it, or recover from one of those, or name them in --lost";
+        }
+
+        List<Sighting> all = new ArrayList<>(others);
+        all.add(0, own);
+        List<Sighting> unknown =
+                all.stream().filter(pod -> pod.survivor() == null).toList();
+        if (!unknown.isEmpty()) {
+            return "the logs cannot be compared, because an older release runs on " + Survey.describe(unknown)
+                    + "; upgrade it, or compare them with 'stele check' and name the older members in --lost";
+        }
+
+        all.sort(Comparator.comparing(pod -> pod.survivor().isFenced())); // of equals, name one that is intact
+        Sighting newest = LogEnd.newest(all, pod -> pod.survivor().log());
+        if (newest.name().equals(own.name())) {
+            return null;
+        }
+        return newest.name() + " has newer data (its log ends at "
+                + newest.survivor().log() + "; here at "
+                + own.survivor().log() + ")"
+                + (newest.survivor().isFenced()
+                        ? ", but its state is damaged; to give up those writes, name it in --lost"
+                        : "; recover from that pod, or name it in --lost");
     }
 }

@@ -1,11 +1,14 @@
 package io.stele.server.lifecycle.rules;
 
+import io.stele.server.node.survivor.Survivor;
 import java.util.List;
 
 /**
  * What one pod's peer port showed.
  *
- * @param clusterId 0 unless a member answered, as are the next two
+ * @param clusterId 0 unless a member answered or its disk was read
+ * @param memberId 0 unless a member answered
+ * @param survivor null unless the member reported its log, or its disk was read
  * @param members the answering member's list; empty if it has no state yet
  * @param failure why the pod is {@link State#SILENT}, for messages
  * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
@@ -16,7 +19,7 @@ public record Sighting(
         State state,
         long clusterId,
         long memberId,
-        long commitIndex,
+        Survivor survivor,
         List<ListedMember> members,
         String failure,
         VolumeReport volume,
@@ -44,20 +47,25 @@ public record Sighting(
             State state,
             long clusterId,
             long memberId,
-            long commitIndex,
+            Survivor survivor,
             List<ListedMember> members,
             String failure) {
-        this(name, state, clusterId, memberId, commitIndex, members, failure, null, false);
+        this(name, state, clusterId, memberId, survivor, members, failure, null, false);
     }
 
     /** A pod that refused the connection, with its report if it gave one. */
     public static Sighting waiting(String name, VolumeReport volume) {
-        return new Sighting(name, State.NO_MEMBER, 0, 0, 0, List.of(), "", volume, false);
+        return new Sighting(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false);
     }
 
     /** A pod in which no member answered. */
     public static Sighting without(String name, State state, String failure) {
-        return new Sighting(name, state, 0, 0, 0, List.of(), failure);
+        return new Sighting(name, state, 0, 0, null, List.of(), failure);
+    }
+
+    /** This pod, whose member is stopped, with what its own disk shows. */
+    public Sighting withStored(long storedClusterId, Survivor stored) {
+        return new Sighting(name, state, storedClusterId, 0, stored, members, failure, volume, false);
     }
 
     public boolean hasMember() {

@@ -1,12 +1,13 @@
 package io.stele.server.lifecycle.rules;
 
+import io.stele.server.node.survivor.LogEnd;
 import java.util.List;
 
 /**
  * What a waiting pod says about its volume: it is {@link #EMPTY}, or it holds a member that has another address.
  *
  * @param peerUrl where the volume's own member list has the member
- * @param lastTerm of the last entry in its log, as is the index
+ * @param lastTerm of the last intact entry in its log, as is the index
  * @param voters of the volume's own member list
  */
 public record VolumeReport(
@@ -17,8 +18,7 @@ public record VolumeReport(
         voters = List.copyOf(voters);
     }
 
-    /** As Raft compares logs in an election. */
-    boolean isNewerThan(VolumeReport other) {
-        return lastTerm == other.lastTerm ? lastIndex > other.lastIndex : lastTerm > other.lastTerm;
+    LogEnd log() {
+        return new LogEnd(lastTerm, lastIndex);
     }
 }

@@ -41,7 +41,7 @@ class LifecycleModelTest {
     void shouldFindTheFaultsOfEarlierReleases(OldFault fault) {
         Executable search = fault == OldFault.SHRINK_RACES_INVITATIONS
                 ? () -> new ModelCheck(3, fault).exhaust(Start.INSTALLING, 2) // too rare for a random order
-                : () -> walk(3, fault, 20_000);
+                : () -> walk(fault == OldFault.COMMIT_INDEX_DECIDES ? 5 : 3, fault, 20_000);
         String found = assertThrows(Violation.class, search).getMessage();
         boolean isExpected = switch (fault) {
             case ROLLBACK_REPEATS_BOOTSTRAP, ALWAYS_STAYS, BOOTSTRAP_JOB_IS_RETRIED, PERMIT_OUTLIVES_BOOTSTRAP ->
@@ -49,8 +49,10 @@ class LifecycleModelTest {
             case FILE_FORCES_UNCHECKED ->
                 found.startsWith(Steps.UNMEANT)
                         || found.startsWith(Steps.BESIDE_ANOTHER)
-                        || found.startsWith(Steps.UNSEEN);
+                        || found.startsWith(Steps.UNSEEN)
+                        || found.startsWith(Steps.FEWER_WRITES);
             case REFUSED_IS_EMPTY -> found.startsWith(Steps.UNSEEN);
+            case COMMIT_INDEX_DECIDES -> found.startsWith(Steps.FEWER_WRITES);
             case PAGES_ARE_NO_DATA -> found.startsWith(Steps.BESIDE_ANOTHER);
             case COPY_RESUMES -> found.startsWith(Steps.COPY_RAN);
             case OPEN_PORT_IS_A_MEMBER -> found.startsWith(Steps.NO_RETURN);

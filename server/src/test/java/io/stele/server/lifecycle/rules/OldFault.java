@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
-/** A behaviour of release 0.4.0 or 0.5.0, which the model can take on to show that the check finds it. */
+/** A behaviour of an earlier release, which the model can take on to show that the check finds it. */
 enum OldFault {
     /** A rollback runs the bootstrap Job of the revision that it returns to. */
     ROLLBACK_REPEATS_BOOTSTRAP,
@@ -22,6 +22,8 @@ enum OldFault {
     PERMIT_OUTLIVES_BOOTSTRAP,
     /** A recovery takes a refused connection for an empty volume. */
     REFUSED_IS_EMPTY,
+    /** A recovery compares the survivors' commit indexes. */
+    COMMIT_INDEX_DECIDES,
     /** A volume without a superblock counts as empty. */
     PAGES_ARE_NO_DATA,
     /** A pod starts any volume that has data. */

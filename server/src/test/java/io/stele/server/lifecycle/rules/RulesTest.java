@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.Survivor;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,21 @@ class RulesTest {
     }
 
     @Test
+    void shouldCompareTheLogsOfRunningAndStoppedSurvivors() {
+        for (String pods : List.of("eeemm", "eee-m")) {
+            assertNull(recoveryWithLogs(pods, log(3, 50), log(2, 90)));
+            assertNull(recoveryWithLogs(pods, log(3, 50), log(3, 50)));
+            assertTrue(recoveryWithLogs(pods, log(2, 90), log(3, 50)).startsWith("p4 has newer data"));
+            assertTrue(recoveryWithLogs(pods, log(3, 50), null).contains("an older release runs on p4"));
+
+            Survivor fenced = new Survivor(new LogEnd(3, 51), true);
+            assertNull(recoveryWithLogs(pods, log(3, 51), fenced));
+            assertTrue(recoveryWithLogs(pods, log(3, 50), fenced).contains("to give up those writes"));
+            assertTrue(recoveryWithLogs(pods, fenced, log(3, 50)).startsWith("the state of p3 is damaged"));
+        }
+    }
+
+    @Test
     void shouldNeedTheOperatorsWordForEachMemberWhoseDataIsUnseen() {
         assertTrue(recovery(2, "--m").contains("do not answer: p0, p1;"));
         assertTrue(recovery(2, "--m", "p1").contains("do not answer: p0;"));
@@ -111,7 +129,7 @@ class RulesTest {
 
         List<ListedMember> members = List.of(
                 new ListedMember(1, 0, true, true), new ListedMember(2, ListedMember.NO_POD, true, true, "old"));
-        Survey survey = new Survey(List.of(new Sighting("p0", State.NO_QUORUM, 9, 1, 0, members, "")), 1);
+        Survey survey = new Survey(List.of(new Sighting("p0", State.NO_QUORUM, 9, 1, log(1, 0), members, "")), 1);
         assertTrue(refusal(Kind.RESTORE, 0, survey).contains("old (not in the roster)"));
         assertNull(refusal(Kind.RESTORE, 0, survey, "old"));
     }
@@ -157,9 +175,21 @@ class RulesTest {
         List<ListedMember> members = List.of(
                 new ListedMember(1, 0, true, true), new ListedMember(0xab, ListedMember.NO_POD, true, true, "old"));
         ResizeRule.Step step = ResizeRule.decide(
-                new Survey(List.of(new Sighting("p0", State.QUORUM, 9, 1, 0, members, "")), 1), 1, false);
+                new Survey(List.of(new Sighting("p0", State.QUORUM, 9, 1, log(1, 0), members, "")), 1), 1, false);
         assertEquals(ResizeRule.Action.WAIT, step.action());
         assertTrue(step.reason().matches("member old .* member remove ab'.*"), step.reason());
+    }
+
+    private static Survivor log(long term, long index) {
+        return new Survivor(new LogEnd(term, index), false);
+    }
+
+    /** From p3, beside p4. */
+    private static String recoveryWithLogs(String pods, Survivor own, Survivor other) {
+        List<Sighting> all = new ArrayList<>(survey(pods).pods());
+        all.set(3, all.get(3).withStored(9, own));
+        all.set(4, new Sighting("p4", State.NO_QUORUM, 9, 5, other, all.get(4).members(), ""));
+        return refusal(Kind.RECOVER, 3, new Survey(all, all.size()));
     }
 
     private static Sighting copy(int pod, long term, long index) {
@@ -191,8 +221,8 @@ class RulesTest {
                 .toList();
         List<Sighting> sightings = IntStream.range(0, pods.length())
                 .mapToObj(pod -> switch (pods.charAt(pod)) {
-                    case 'Q' -> new Sighting("p" + pod, State.QUORUM, 9, pod + 1, pod, members, "");
-                    case 'm' -> new Sighting("p" + pod, State.NO_QUORUM, 9, pod + 1, pod, members, "");
+                    case 'Q' -> new Sighting("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members, "");
+                    case 'm' -> new Sighting("p" + pod, State.NO_QUORUM, 9, pod + 1, log(1, pod), members, "");
                     case '-' -> Sighting.without("p" + pod, State.NO_MEMBER, "");
                     case 'e' -> Sighting.waiting("p" + pod, VolumeReport.EMPTY);
                     case 'x' -> Sighting.without("p" + pod, State.NO_ADDRESS, "");

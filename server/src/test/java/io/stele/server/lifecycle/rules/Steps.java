@@ -8,6 +8,8 @@ import io.stele.server.lifecycle.rules.World.Job;
 import io.stele.server.lifecycle.rules.World.Pod;
 import io.stele.server.lifecycle.rules.World.Revision;
 import io.stele.server.lifecycle.rules.World.Stop;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.Survivor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +25,7 @@ final class Steps {
     static final String STOPPED_NEEDED = "a member that the quorum needed got permission to stop";
     static final String HOOK_LIED = "the hook succeeded, but the pods are not the members";
     static final String UNSEEN = "a recovery gave up data that it had not seen, and that the operator had not named";
+    static final String FEWER_WRITES = "a recovery continued from fewer writes than a survivor has";
     static final String COPY_RAN = "a copy started with the member list of its original";
     static final String NO_RETURN = "no cluster serves in the end";
     static final String LEFT_OUT = "a pod never becomes a voter";
@@ -125,6 +128,9 @@ final class Steps {
 
     Survey survey(World world, int self) {
         Survey survey = world.survey(self, world.replicas());
+        if (fault == OldFault.COMMIT_INDEX_DECIDES) {
+            return new Survey(survey.pods().stream().map(Steps::atCheckpoint).toList(), survey.replicas());
+        }
         return fault != OldFault.REFUSED_IS_EMPTY
                 ? survey
                 : new Survey(
@@ -134,6 +140,21 @@ final class Steps {
                                         : pod)
                                 .toList(),
                         survey.replicas());
+    }
+
+    /** After a reboot, every member knows only that its checkpoint is committed. */
+    private static Sighting atCheckpoint(Sighting pod) {
+        Survivor checkpoint = new Survivor(new LogEnd(0, 1), false);
+        return new Sighting(
+                pod.name(),
+                pod.state(),
+                pod.clusterId(),
+                pod.memberId(),
+                checkpoint,
+                pod.members(),
+                pod.failure(),
+                pod.volume(),
+                pod.isInviting());
     }
 
     private Action action(World world, int self, Survey survey) {
@@ -248,6 +269,13 @@ final class Steps {
                     || world.survey(self, world.replicas()).pod(other).hasMember()
                     || (owner.isCopy && pod.isCopy);
             require(!owner.hasState || isSeen || pod.request.lostPods().contains(World.name(other)), UNSEEN);
+
+            boolean isRival = pod.request.kind() == RecoveryRequest.Kind.RECOVER
+                    && owner.cluster == pod.cluster
+                    && !pod.request.lostPods().contains(World.name(other));
+            require(
+                    !isRival || world.writeCount(other) <= world.writeCount(self) || world.isSurveying(self),
+                    FEWER_WRITES);
         }
     }
 
@@ -445,7 +473,13 @@ final class Steps {
         return new Survey(
                 survey.pods().stream()
                         .map(pod -> new Sighting(
-                                pod.name(), pod.state(), pod.clusterId(), pod.memberId(), 0, pod.members(), ""))
+                                pod.name(),
+                                pod.state(),
+                                pod.clusterId(),
+                                pod.memberId(),
+                                pod.survivor(),
+                                pod.members(),
+                                ""))
                         .toList(),
                 survey.replicas());
     }

@@ -2,6 +2,8 @@ package io.stele.server.lifecycle.rules;
 
 import io.stele.server.lifecycle.rules.Sighting.State;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.Survivor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,13 @@ final class World {
     static final int JOB = -1;
 
     private static final List<String> NAMES = List.of("p0", "p1", "p2", "p3", "p4");
+
+    /** The log of each pod that has a state. Some are longer than others of a later term. */
+    private static final List<LogEnd> LOGS =
+            List.of(new LogEnd(2, 5), new LogEnd(1, 9), new LogEnd(2, 5), new LogEnd(2, 6), new LogEnd(1, 7));
+
+    /** How many acknowledged writes those logs hold, which only the check knows. */
+    private static final List<Integer> WRITE_COUNTS = List.of(5, 3, 5, 6, 3);
 
     /** Where a pod's name leads. */
     enum Dns {
@@ -231,6 +240,10 @@ final class World {
         return pods[pod].cluster >= 0 && clusters.get(pods[pod].cluster).memberIds[pod] == pods[pod].memberId;
     }
 
+    int writeCount(int pod) {
+        return pods[pod].hasState ? WRITE_COUNTS.get(pod) : 0;
+    }
+
     int voterCount(int cluster, IntPredicate test) {
         int count = 0;
         for (int pod = 0; pod < replicas(); pod++) {
@@ -292,6 +305,10 @@ final class World {
     VolumeState volume(int self) {
         Pod pod = pods[self];
         return new VolumeState(data(pod), pod.hasPermit && pod.invites, pod.request);
+    }
+
+    private Survivor survivor(int pod) {
+        return new Survivor(pods[pod].hasState ? LOGS.get(pod) : LogEnd.EMPTY, false);
     }
 
     private Data data(Pod pod) {
@@ -364,7 +381,10 @@ final class World {
         Pod pod = pods[number];
         State absence = null;
         if (number == observer && !pod.isRunning) {
-            return Sighting.waiting(name(number), volume(number).report());
+            Sighting own = Sighting.waiting(name(number), volume(number).report());
+            return pod.cluster < 0 || pod.isUnreadable
+                    ? own
+                    : own.withStored(clusters.get(pod.cluster).id, survivor(number));
         } else if (number >= replicas() || pod.dns == Dns.NOWHERE) {
             absence = State.NO_ADDRESS;
         } else if (pod.dns == Dns.CLOSED_PORT) {
@@ -380,7 +400,8 @@ final class World {
         Cluster cluster = clusters.get(pod.cluster);
         List<ListedMember> members = pod.hasState ? members(cluster) : List.of();
         State state = pod.hasState && isLed(number) ? State.QUORUM : State.NO_QUORUM;
-        return new Sighting(name(number), state, cluster.id, pod.memberId, 0, members, "", null, pod.invites);
+        return new Sighting(
+                name(number), state, cluster.id, pod.memberId, survivor(number), members, "", null, pod.invites);
     }
 
     /** Equal for two states if they are the same, except in the values of boot IDs and rounds. */

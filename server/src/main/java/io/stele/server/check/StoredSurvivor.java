@@ -1,0 +1,50 @@
+package io.stele.server.check;
+
+import io.stele.index.AbsentKeyIndex;
+import io.stele.machine.StateMachine;
+import io.stele.machine.record.MachineLimits;
+import io.stele.server.node.state.SetAsideStates;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.Survivor;
+import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.WalSalvage;
+
+/** Reads from a stopped member's directory, without changing it, what the member would report after a start. */
+public final class StoredSurvivor {
+    private StoredSurvivor() {}
+
+    /** The directory must have a superblock. A damaged WAL counts up to the damage. */
+    public static Survivor read(FileStore files) {
+        WalSalvage.Prefix wal = WalSalvage.examine(files).prefix();
+        LogEnd logged = new LogEnd(wal.lastTerm(), wal.lastIndex());
+        LogEnd applied;
+        try {
+            applied = applied(files);
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.CORRUPT) {
+                throw e;
+            }
+            return new Survivor(logged, true);
+        }
+
+        // A start discards a WAL that does not continue from the checkpoint, unless the state is to be replaced.
+        boolean isFenced = Superblock.isStateLost(files);
+        boolean continues = (isFenced || wal.firstIndex() <= applied.index() + 1) && logged.isNewerThan(applied);
+        return new Survivor(continues ? logged : applied, isFenced);
+    }
+
+    private static LogEnd applied(FileStore files) {
+        PageStoreContext context = new PageStoreContext().fileName(SetAsideStates.pageFile(files));
+        if (!files.exists(context.fileName())) {
+            return LogEnd.EMPTY;
+        }
+        try (PageStore store = PageStore.open(files, context)) {
+            StateMachine machine = new StateMachine(store, new AbsentKeyIndex(), new MachineLimits());
+            return new LogEnd(machine.appliedTerm(), machine.appliedIndex());
+        }
+    }
+}
