@@ -83,19 +83,19 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-storage</artifactId>
       <classifier>sim</classifier>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-index</artifactId>
       <classifier>sim</classifier>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
       <classifier>sim</classifier>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>

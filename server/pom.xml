@@ -143,6 +143,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-node</artifactId>
+      <version>${project.version}</version>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -21,6 +21,12 @@
       <artifactId>stele-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-node</artifactId>
+      <version>${project.version}</version>
+      <classifier>sim</classifier>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("-tests.jar"))
+            .withImportOption(
+                    location -> !location.contains("-tests.jar") && !location.contains("/io/stele/server/sim/"))
             .importPackages("io.stele.server", "io.stele.machine", "io.stele.backup");
 
     private static final Set<Class<?>> MUTABLE_STATE = Set.of(
@@ -73,6 +74,15 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "io.aeron..", "net.openhft..", "java.net..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void shouldNotDependOnSimulatedParts() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.stele..sim")
                 .check(CLASSES);
     }
 

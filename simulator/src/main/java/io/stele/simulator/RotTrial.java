@@ -1,8 +1,9 @@
 package io.stele.simulator;
 
+import io.stele.server.sim.SimHost;
+import io.stele.server.sim.Testbed;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
-import io.stele.storage.file.sim.SimDisk;
 
 /**
  * Corrupts copies of a disk whose content is known exactly. The node may refuse to start, or stop, with a {@link
@@ -14,11 +15,12 @@ final class RotTrial {
     /** Each trial starts from the current disk. The node is stopped before and after. */
     static void run(World world, Prng prng, int count) {
         for (int i = 0; i < count; i++) {
-            SimDisk intact = world.disk;
+            SimHost intact = world.host;
             long applied = world.prefix.lastIndex();
-            world.disk = intact.copy();
+            world.host = Testbed.singleHost(intact.name());
+            world.host.restore(intact.image());
             boolean mayBecomeUnreadable = prng.seed() >= SimOptions.BAD_SECTOR_SEEDS_FROM;
-            String damage = Rot.damage(world.disk, prng.stream(Decision.ROT, 0, i), mayBecomeUnreadable)
+            String damage = Rot.damage(world.host.disk(), prng.stream(Decision.ROT, 0, i), mayBecomeUnreadable)
                     .text();
             world.timeline.log("rot: " + damage);
             try {
@@ -26,7 +28,7 @@ final class RotTrial {
             } catch (Violation violation) {
                 throw new Violation(violation.check(), "after rot (" + damage + "): " + violation.getMessage());
             } finally {
-                world.disk = intact;
+                world.host = intact;
                 world.prefix.forgetAfter(applied);
             }
         }

@@ -79,7 +79,7 @@ public final class Simulation {
         } catch (StorageException e) {
             stopped(e);
         }
-        world.disk.quota(Long.MAX_VALUE);
+        world.host.freeDisk();
     }
 
     private DiskFault faultAtCall() {
@@ -99,9 +99,9 @@ public final class Simulation {
             return false;
         }
         if (fault == ProcessFault.FULL_DISK) {
-            world.disk.quota(world.disk.usedBytes() + prng.next(Decision.FAULT, 20_000));
+            world.host.fillDisk(prng.next(Decision.FAULT, 20_000));
             diskIsFull = true;
-            hadBallast = world.disk.names().contains(Ballast.NAME);
+            hadBallast = world.host.disk().names().contains(Ballast.NAME);
             world.coverage.note(Total.FAULTS);
         }
         return fault == ProcessFault.CLEAN_STOP || fault == ProcessFault.POWER_CUT || fault == ProcessFault.KILL;
@@ -110,10 +110,10 @@ public final class Simulation {
     /** Frees disk space, which the node must notice on its own. */
     private void heal() {
         boolean wasOutOfSpace = world.node().isOutOfSpace();
-        if (hadBallast && !world.disk.names().contains(Ballast.NAME)) {
+        if (hadBallast && !world.host.disk().names().contains(Ballast.NAME)) {
             world.coverage.note(Sometimes.BALLAST_DROPPED);
         }
-        world.disk.quota(Long.MAX_VALUE);
+        world.host.freeDisk();
         diskIsFull = false;
         if (wasOutOfSpace) {
             world.runUntil("writes are accepted again", () -> !world.node().isOutOfSpace());

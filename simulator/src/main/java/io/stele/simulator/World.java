@@ -1,9 +1,12 @@
 package io.stele.simulator;
 
-import io.stele.index.sim.HeapKeyIndex;
+import io.stele.index.KeyIndex;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.agent.Wakeable;
+import io.stele.server.sim.SimHost;
+import io.stele.server.sim.SimThread;
+import io.stele.server.sim.Testbed;
+import io.stele.server.sim.Wiring;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.DiskCheck;
@@ -13,9 +16,9 @@ import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Session;
 import io.stele.storage.file.DiskWrites;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.DiskFault;
-import io.stele.storage.file.sim.SimDisk;
-import io.stele.transport.client.sim.SimClientLink;
+import io.stele.transport.client.ClientLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -46,7 +49,7 @@ public final class World {
     public final Coverage coverage = new Coverage();
     final NodeSettings settings;
     final Ports ports;
-    SimDisk disk = new SimDisk();
+    SimHost host = Testbed.singleHost("sim");
     final SimTime clock = new SimTime();
     final CommittedPrefix prefix = new CommittedPrefix();
     public final ReplyCheck answers = new ReplyCheck(new ReferenceModel(), coverage);
@@ -56,7 +59,6 @@ public final class World {
     Actor stepping = Actor.BOOT;
     Injection injection;
     private Node node;
-    private SimClientLink link;
     private int bootNumber;
     private long lastCorrelationId;
     private long applied;
@@ -98,7 +100,7 @@ public final class World {
 
     /** Starts the node, with a fault at one of its disk calls. */
     void boot(Injection.Target target, long faultyCall, DiskFault fault) {
-        DiskCheck.beforeStart(disk);
+        DiskCheck.beforeStart(host.disk());
         bootUnchecked(target, faultyCall, fault);
         DiskCheck.running(node);
     }
@@ -108,19 +110,15 @@ public final class World {
         assert node == null;
         bootNumber++;
         stepping = Actor.BOOT;
-        callsBefore += disk.callCount();
-        disk.resetCallCount();
+        callsBefore += host.disk().callCount();
+        host.disk().resetCallCount();
         injection = scheduledFaultCall > callsBefore
                 ? new Injection(this, Injection.Target.ANY, scheduledFaultCall - callsBefore, scheduledFault)
                 : new Injection(this, target, faultyCall, fault);
-        disk.plan(injection);
+        host.disk().plan(injection);
         timeline.log("boot " + bootNumber + " begins");
-        SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
-        Node opened = Node.open(context(newLink));
-        node = opened;
-        link = newLink;
-        node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
-        node.nodeAgent().onStart();
+        host.limitClients(settings.clientInFlightMax, settings.clientQueueBytes);
+        node = host.start(settings.tune(new NodeContext()).clock(clock).seed(bootNumber), wiring());
         applied = node.machine().appliedIndex();
         prefix.onRecovered(node.log(), applied);
         if (node.log().lastIndex() > applied) {
@@ -135,18 +133,27 @@ public final class World {
         timeline.log("recovered: state of entry " + applied + ", log to "
                 + node.log().lastIndex() + ", " + prefix.lastIndex() + " were applied before");
         for (Session session : sessions) {
-            session.connect(link.connect());
+            session.connect(host.connect());
         }
     }
 
-    private NodeContext context(SimClientLink newLink) {
-        ObservedLink observed = new ObservedLink(newLink, coverage, answers::onAnswerBegun);
-        return settings.tune(new NodeContext())
-                .files(ports.files(disk.mount(), bootNumber))
-                .index(() -> ports.index(new HeapKeyIndex()))
-                .clients(identity -> ports.clients(observed))
-                .clock(clock)
-                .seed(bootNumber);
+    private Wiring wiring() {
+        return new Wiring() {
+            @Override
+            public FileStore files(FileStore files) {
+                return ports.files(files, bootNumber);
+            }
+
+            @Override
+            public KeyIndex index(KeyIndex index) {
+                return ports.index(index);
+            }
+
+            @Override
+            public ClientLink clients(ClientLink link) {
+                return ports.clients(new ObservedLink(link, coverage, answers::onAnswerBegun));
+            }
+        };
     }
 
     /** One duty cycle of one agent. */
@@ -169,7 +176,7 @@ public final class World {
         }
         answers.onCycleBegin(applied >= prefix.lastIndex());
 
-        int work = node.nodeAgent().doWork();
+        int work = host.step(SimThread.NODE);
 
         rootPublished = false;
         if (node.log().lengthInBytes() > logLength) {
@@ -181,10 +188,10 @@ public final class World {
     }
 
     private int stepSync() {
-        long before = disk.syncCount();
+        long before = host.disk().syncCount();
         long entries = node.log().lastIndex() - applied;
-        int work = node.syncAgent().doWork();
-        if (disk.syncCount() > before && entries > 1) {
+        int work = host.step(SimThread.SYNC);
+        if (host.disk().syncCount() > before && entries > 1) {
             coverage.note(Sometimes.GROUP_COMMIT);
         }
         return work;
@@ -192,9 +199,7 @@ public final class World {
 
     private int stepCheckpoint() {
         injection.takeRootWrites();
-        int work = node.spaceAgent().doWork()
-                + node.writerAgent().doWork()
-                + node.checkpointAgent().doWork();
+        int work = host.step(SimThread.SPACE) + host.step(SimThread.WRITER) + host.step(SimThread.CHECKPOINT);
         rootPublished |= injection.takeRootWrites() >= 2;
         return work;
     }
@@ -257,7 +262,7 @@ public final class World {
     void cut(Session session) {
         coverage.note(Sometimes.CLIENT_CUT);
         session.cut();
-        session.connect(link.connect());
+        session.connect(host.connect());
     }
 
     /** Runs all actors in turn until the condition holds, which it must without faults. */
@@ -306,11 +311,8 @@ public final class World {
     public void close() {
         coverage.note(Sometimes.CLEAN_STOP);
         timeline.log("clean stop");
-        Node closing = node;
         forget();
-        closing.nodeAgent().onClose();
-        closing.closeCleanly();
-        closing.close();
+        host.stop();
     }
 
     /** The machine loses its power. */
@@ -318,8 +320,8 @@ public final class World {
         noteEnd();
         timeline.log("power cut");
         forget();
-        disk.crash(seed);
-        ports.afterCrash(disk);
+        host.cutPower(seed);
+        ports.afterCrash(host.disk());
     }
 
     /** Kills the process. The page cache survives. */
@@ -328,7 +330,7 @@ public final class World {
         coverage.note(Sometimes.PROCESS_KILLED);
         timeline.log("killed");
         forget();
-        disk.kill();
+        host.kill();
     }
 
     /**
@@ -362,7 +364,6 @@ public final class World {
 
     private void forget() {
         node = null;
-        link = null;
         rootPublished = false;
         for (Session session : sessions) {
             session.lose();
@@ -384,7 +385,7 @@ public final class World {
     public void scheduleFault(long call, DiskFault fault, long seed) {
         scheduledFaultCall = call;
         scheduledFault = fault;
-        disk.seed(seed);
+        host.disk().seed(seed);
     }
 
     /** Whether the scheduled fault was injected. */
@@ -393,7 +394,7 @@ public final class World {
     }
 
     private long totalCallCount() {
-        return callsBefore + disk.callCount();
+        return callsBefore + host.disk().callCount();
     }
 
     /** Runs only the node agent's duty cycle. */

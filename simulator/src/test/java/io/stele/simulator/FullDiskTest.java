@@ -35,12 +35,12 @@ class FullDiskTest {
         for (int i = 0; i < 300; i++) {
             assertEquals(null, put());
         }
-        assertTrue(world.disk.names().contains(Ballast.NAME));
+        assertTrue(world.host.disk().names().contains(Ballast.NAME));
 
-        world.disk.quota(world.disk.usedBytes());
+        world.host.fillDisk(0);
         int accepted = fill();
         assertTrue(accepted < 3000, accepted + " puts on a full disk");
-        assertFalse(world.disk.names().contains(Ballast.NAME), "the ballast is released");
+        assertFalse(world.host.disk().names().contains(Ballast.NAME), "the ballast is released");
         assertTrue(world.node().isOutOfSpace());
 
         for (int i = 0; i < keys; i++) {
@@ -51,9 +51,9 @@ class FullDiskTest {
         assertEquals(NO_SPACE, put());
         world.verify();
 
-        world.disk.quota(Long.MAX_VALUE);
+        world.host.freeDisk();
         world.runUntil("there is space", () -> !world.node().isOutOfSpace());
-        assertTrue(world.disk.names().contains(Ballast.NAME), "the ballast is reserved again");
+        assertTrue(world.host.disk().names().contains(Ballast.NAME), "the ballast is reserved again");
         assertEquals(null, put());
         world.verify();
         world.kill();
@@ -70,12 +70,12 @@ class FullDiskTest {
         for (int i = 0; i < 100; i++) {
             put();
         }
-        world.disk.quota(world.disk.usedBytes());
+        world.host.fillDisk(0);
         fill();
         world.kill();
         world.boot();
         world.verify();
-        world.disk.quota(Long.MAX_VALUE);
+        world.host.freeDisk();
         world.runUntil("there is space", () -> !world.node().isOutOfSpace());
         assertEquals(null, put());
         world.close();

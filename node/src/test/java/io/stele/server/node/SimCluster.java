@@ -3,7 +3,7 @@ package io.stele.server.node;
 import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
-import io.stele.index.sim.HeapKeyIndex;
+import io.stele.index.KeyIndex;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
 import io.stele.machine.model.Reply;
@@ -19,19 +19,22 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
-import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.diagnostics.RequestTraces;
 import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.sim.SimHost;
+import io.stele.server.sim.SimThread;
+import io.stele.server.sim.Testbed;
+import io.stele.server.sim.Wiring;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.client.sim.SimClientLink;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.PeerLinkContext;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
@@ -40,14 +43,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Whole nodes in one thread, over a simulated network and simulated disks. */
+/** Drives a {@link Testbed} from a script: in rounds of 1 ms, with one client at each member. */
 public final class SimCluster implements AutoCloseable {
     private static final long ROUND_NS = 1_000_000;
     private static final int ROUNDS_MAX = 20_000;
@@ -55,13 +57,15 @@ public final class SimCluster implements AutoCloseable {
     /** One member, across its restarts. */
     public final class Member {
         public final String name;
-        public final SimDisk disk = new SimDisk();
+        public final SimHost host;
+        public final SimDisk disk;
+
+        /** The process that this driver steps; null while there is none. */
         public Node node;
+
         public RequestTraces traces;
-        private SimClientLink clients;
         private SimClient client;
         private int incarnation;
-        private Joining joining;
 
         /** The duration of an fsync. */
         public long fsyncNs;
@@ -110,17 +114,41 @@ public final class SimCluster implements AutoCloseable {
         /** The host of its advertised peer URL, from its next start. */
         public String peerHost;
 
-        Member(String name) {
+        Member(SimHost host) {
+            this.host = host;
+            name = host.name();
+            disk = host.disk();
             peerHost = name;
-            this.name = name;
         }
 
         public void start() {
+            node = host.start(nextContext(), new Wiring() {
+                @Override
+                public KeyIndex index(KeyIndex index) {
+                    return new SlowIndex(index, () -> nowNs += lookupNs, Member.this::onRemoval);
+                }
+
+                @Override
+                public PeerLink peers(PeerLink link) {
+                    return new GarblingPeers(
+                            link,
+                            addresses,
+                            frame -> garbler.accept(frame),
+                            peer -> peerHost.equals(name) || networkFaults.isConnected(peer, host.memberId()));
+                }
+            });
+            client = host.connect();
+        }
+
+        /** A start that ends before the member has met a peer. */
+        public void failStart() {
+            host.failStart(nextContext(), Wiring.DIRECT);
+        }
+
+        private NodeContext nextContext() {
             incarnation++;
-            clients = new SimClientLink(1024, 16 * 1024 * 1024);
-            client = clients.connect();
-            node = Node.open(new NodeContext()
-                    .config(config(name, peerHost, joining != null)
+            return new NodeContext()
+                    .config(config(name, peerHost, host.flags(forcesNew))
                             .with(builder -> builder.featureLevelMax(featureLevelMax)))
                     .featureLevel(featureLevel)
                     .leaseCheckpointMs(leaseCheckpointMs)
@@ -128,16 +156,6 @@ public final class SimCluster implements AutoCloseable {
                     .trace(trace)
                     .requestTraces(traces)
                     .backup(backups.apply(name))
-                    .joining(() -> Optional.ofNullable(joining)
-                            .orElseThrow(() -> new IllegalStateException("nobody is there to be asked")))
-                    .files(disk.mount())
-                    .index(() -> new SlowIndex(new HeapKeyIndex(), () -> nowNs += lookupNs, this::onRemoval))
-                    .clients(identity -> clients)
-                    .peers(identity -> new GarblingPeers(
-                            network.open(identity),
-                            addresses,
-                            frame -> garbler.accept(frame),
-                            peer -> peerHost.equals(name) || networkFaults.isConnected(peer, identity.memberId())))
                     .clock(() -> nowNs)
                     .cpuClock(() -> cpuNs)
                     .seed(1000L * incarnation + name.hashCode())
@@ -149,23 +167,21 @@ public final class SimCluster implements AutoCloseable {
                     .checkpointBytes(256 * 1024)
                     .reserveBytes(reserveBytes)
                     .ballastBytes(ballastBytes)
-                    .walRetainedBytes(walRetainedBytes));
-            node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
-            node.nodeAgent().onStart();
+                    .walRetainedBytes(walRetainedBytes);
         }
 
         void round() {
             if (node != null && nowNs >= pausedUntilNs) {
-                node.nodeAgent().doWork();
-                if (nowNs >= nextFsyncNs && node.syncAgent().doWork() > 0) {
+                host.step(SimThread.NODE);
+                if (nowNs >= nextFsyncNs && host.step(SimThread.SYNC) > 0) {
                     nextFsyncNs = nowNs + fsyncNs;
                 }
-                node.spaceAgent().doWork();
-                node.writerAgent().doWork();
-                if (node.backupAgent() != null && !isBackupHanging) {
-                    node.backupAgent().doWork();
+                host.step(SimThread.SPACE);
+                host.step(SimThread.WRITER);
+                if (!isBackupHanging) {
+                    host.step(SimThread.BACKUP);
                 }
-                if (nowNs >= nextCheckpointStepNs && node.checkpointAgent().doWork() > 0) {
+                if (nowNs >= nextCheckpointStepNs && host.step(SimThread.CHECKPOINT) > 0) {
                     boolean isWriting = node.checkpointAgent().progress() < 1;
                     nextCheckpointStepNs = nowNs + (isWriting ? checkpointStepNs : 0);
                 }
@@ -186,16 +202,13 @@ public final class SimCluster implements AutoCloseable {
 
         /** Kills the process. */
         public void kill() {
-            network.drop(node.identity().memberId());
+            host.kill();
             node = null;
-            disk.kill();
         }
 
         /** Stops the process cleanly. */
         public void stop() {
-            node.nodeAgent().onClose();
-            node.closeCleanly();
-            node.close();
+            host.stop();
             node = null;
         }
 
@@ -222,7 +235,7 @@ public final class SimCluster implements AutoCloseable {
 
         /** Connects another client. */
         public SimClient connect() {
-            return clients.connect();
+            return host.connect();
         }
 
         public boolean isLeader() {
@@ -333,7 +346,7 @@ public final class SimCluster implements AutoCloseable {
     private final SimPeerFaults networkFaults;
     public final List<Member> members = new ArrayList<>();
     final SimPeerNetwork network;
-    private final List<InitialMember> initial = new ArrayList<>();
+    private final Testbed testbed;
     private final RequestCodec requests = new RequestCodec();
     private final Function<String, BackupContext> backups;
     private long lastCorrelationId = 1_000_000;
@@ -405,16 +418,14 @@ public final class SimCluster implements AutoCloseable {
         this.backups = backups;
         this.networkFaults = networkFaults;
         this.quotaBytes = quotaBytes;
-        network = new SimPeerNetwork(() -> nowNs, networkFaults);
-        for (int i = 1; i <= count; i++) {
-            initial.add(new InitialMember("m" + i, List.of(new ListenUrl("m" + i, 2380))));
-            members.add(new Member("m" + i));
-        }
+        testbed = new Testbed(count, () -> nowNs, networkFaults);
+        network = testbed.network();
+        testbed.initialHosts().forEach(host -> members.add(new Member(host)));
         members.forEach(setUp);
         members.forEach(Member::start);
     }
 
-    private ServerConfig config(String name, String peerHost, boolean existing) {
+    private ServerConfig config(String name, String peerHost, ClusterConfig flags) {
         ListenUrl client = new ListenUrl("127.0.0.1", 0);
         List<ListenUrl> peer = List.of(new ListenUrl(peerHost, 2380));
         return new ServerConfig(
@@ -423,13 +434,13 @@ public final class SimCluster implements AutoCloseable {
                 List.of(client),
                 List.of(client),
                 new ClusterConfig(
-                        "sim",
+                        flags.token(),
                         peer,
                         peer,
-                        existing ? withSelf(name) : initial,
-                        existing,
+                        flags.members(),
+                        flags.existing(),
                         rules,
-                        forcesNew,
+                        flags.forcesNew(),
                         PeerLinkContext.PATH_MTU_DEFAULT,
                         false,
                         !peerHost.equals(name),
@@ -450,12 +461,6 @@ public final class SimCluster implements AutoCloseable {
                 "error");
     }
 
-    private List<InitialMember> withSelf(String name) {
-        List<InitialMember> all = new ArrayList<>(initial);
-        all.add(new InitialMember(name, List.of(new ListenUrl(name, 2380))));
-        return all;
-    }
-
     /** Starts a member that was added to the cluster before. */
     public Member join(String name, long memberId) {
         return join(name, memberId, FeatureLevel.CURRENT);
@@ -463,12 +468,12 @@ public final class SimCluster implements AutoCloseable {
 
     /** Likewise, with the release of that feature level. */
     public Member join(String name, long memberId, int featureLevel) {
-        Member host = leader();
-        Member member = new Member(name);
+        Node leader = leader().node;
+        Joining joining = new Joining(
+                new NodeIdentity(leader.identity().clusterId(), memberId),
+                leader.machine().members().members());
+        Member member = new Member(testbed.addHost(name, joining));
         member.featureLevel = featureLevel;
-        member.joining = new Joining(
-                new NodeIdentity(host.node.identity().clusterId(), memberId),
-                host.node.machine().members().members());
         members.add(member);
         member.start();
         return member;
@@ -559,8 +564,7 @@ public final class SimCluster implements AutoCloseable {
         for (Member member : members) {
             if (member.node != null) {
                 falseAlarms += member.node.fencedCount() + (member.node.isClusterCorrupt() ? 1 : 0);
-                member.node.nodeAgent().onClose();
-                member.node.close();
+                member.host.exit();
             }
         }
         if (falseAlarms > 0 && !expectsFences) {

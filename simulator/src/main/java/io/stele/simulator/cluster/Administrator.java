@@ -103,9 +103,7 @@ final class Administrator {
             if (world.memberById(record.memberId()) == null) {
                 world.coverage.note(Sometimes.MEMBER_JOINED);
                 NodeIdentity any = world.up().get(0).node().identity();
-                world.join(
-                        record.memberId(),
-                        new Joining(new NodeIdentity(any.clusterId(), record.memberId()), table.members()));
+                world.join(new Joining(new NodeIdentity(any.clusterId(), record.memberId()), table.members()));
             }
         }
         for (SimMember each : world.members) {

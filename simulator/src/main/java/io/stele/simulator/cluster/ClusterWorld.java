@@ -3,11 +3,10 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.InitialMember;
-import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.Joining;
-import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.sim.SimHost;
+import io.stele.server.sim.Testbed;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.Prng;
@@ -34,7 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The members, their network and their clients, all run by one thread. It passes every event to the checks. */
+/** Drives a {@link Testbed} and its clients from a seed, and passes every event to the checks. */
 public final class ClusterWorld {
     private static final long LEASE_POLL_INTERVAL_NS = 100 * MS_NS;
 
@@ -62,7 +61,7 @@ public final class ClusterWorld {
     final BugSituations situations = new BugSituations(this);
     final BackupCheck backups = new BackupCheck(this);
     final Divergence divergence = new Divergence();
-    private final List<InitialMember> initial = new ArrayList<>();
+    private final Testbed testbed;
     private int leaseSlot;
     private long turnCount;
     private long lastCorrelationId;
@@ -83,19 +82,16 @@ public final class ClusterWorld {
         environment = options.environment;
         timeline = new Timeline(time, listener);
         networkFaults = new NetworkFaults(this, options.networkFaults);
-        network = new SimPeerNetwork(time, networkFaults).sealed(options.sealsFrames());
+        testbed = new Testbed(options.memberCount, time, networkFaults);
+        network = testbed.network().sealed(options.sealsFrames());
         rollout = new Rollout(this);
         raft = new RaftChecks(this::memberById, coverage);
         ReferenceModel model =
                 options.once == null ? new ReferenceModel() : new ReferenceModel(options.once.sessionsMax);
         answers = new ClusterReplyCheck(model, prefix, coverage);
         leases = new LeaseCheck(time, answers.model(), coverage, options.driftPpmMax, options.electionMs * MS_NS);
-        for (int i = 0; i < options.memberCount; i++) {
-            String name = "m" + (i + 1);
-            initial.add(new InitialMember(name, List.of(new ListenUrl(name, 2380))));
-        }
-        for (int i = 0; i < options.memberCount; i++) {
-            members.add(new SimMember(this, i, NodeIdentity.memberId("sim", initial.get(i)), null));
+        for (SimHost host : testbed.initialHosts()) {
+            members.add(new SimMember(this, members.size(), host));
         }
         for (int i = 0; i < options.workload.clientCount; i++) {
             clients.add(new ClusterClient(this, i));
@@ -127,8 +123,8 @@ public final class ClusterWorld {
     }
 
     /** Starts a member that has been added to the cluster. */
-    SimMember join(long memberId, Joining joining) {
-        SimMember member = new SimMember(this, members.size(), memberId, joining);
+    SimMember join(Joining joining) {
+        SimMember member = new SimMember(this, members.size(), testbed.addHost("m" + (members.size() + 1), joining));
         members.add(member);
         member.boot();
         return member;
@@ -178,14 +174,8 @@ public final class ClusterWorld {
         return ++lastCorrelationId;
     }
 
-    ServerConfig config(SimMember member) {
-        List<ListenUrl> peer = List.of(new ListenUrl(member.name, 2380));
-        List<InitialMember> known = new ArrayList<>(initial);
-        boolean joins = member.joining != null;
-        if (joins) {
-            known.add(new InitialMember(member.name, peer));
-        }
-        ClusterConfig cluster = new ClusterConfig("sim", peer, peer, known, joins);
+    ServerConfig config(SimMember member, boolean forcesNew) {
+        ClusterConfig cluster = member.host.flags(forcesNew);
         return NodeSettings.config(member.name, cluster, options.heartbeatMs, ports.electionMs(options.electionMs))
                 .with(builder -> builder.featureLevelMax(ports.featureLevelMax(member.build().reportedLevel)));
     }

@@ -6,6 +6,7 @@ import io.stele.backup.agent.Bookmark;
 import io.stele.server.node.Node;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupStatus;
+import io.stele.server.sim.SimThread;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Violation;
 import java.io.IOException;
@@ -110,7 +111,7 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
             world.scheduler.set(slot, nowNs + intervalNs);
             return;
         }
-        int work = member.node().backupAgent().doWork();
+        int work = member.host.step(SimThread.BACKUP);
         world.backups.throwIfViolated();
         String problem = status().problem();
         if (problem != null && !problem.matches(EXPECTED)) {

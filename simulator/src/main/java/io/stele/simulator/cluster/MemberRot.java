@@ -67,7 +67,7 @@ final class MemberRot {
     void loseAll() {
         lostTerm = remembered(member, Superblock::term);
         lostAcknowledgedTo = member.log.acknowledgedTo();
-        member.disk.names().forEach(member.disk::lose);
+        member.host.emptyDisk();
         damage = "all files are lost";
         isAllLost = true;
         wasOpened = false;
@@ -82,7 +82,7 @@ final class MemberRot {
 
     /** Reads a value from the durable superblock; 0 if there is none. */
     private static long remembered(SimMember member, Function<Superblock, Long> what) {
-        return member.disk.names().contains(Superblock.NAME) ? member.readDurable(what) : 0;
+        return member.disk.names().contains(Superblock.NAME) ? member.host.readDurable(what) : 0;
     }
 
     /** Corrupts any one file, and possibly further places in the WAL and the pages. */

@@ -48,7 +48,7 @@ final class Nemesis {
         world.networkFaults.clear();
         world.network.deliverAll(); // duplicates of a dead leader's heartbeats would delay the election
         for (SimMember member : world.members) {
-            member.disk.quota(Long.MAX_VALUE);
+            member.host.freeDisk();
             member.resume();
             if (member.diskFaults != null) {
                 member.diskFaults.arm(0, DiskFault.NONE);
@@ -109,8 +109,8 @@ final class Nemesis {
             case ERROR_AT_CALL -> member.diskFaults.arm(Prng.logUniform(random, 1, CALLS_MAX), DiskFault.EIO);
             case FULL_DISK -> {
                 world.log(member + ": disk full");
-                member.disk.quota(member.disk.usedBytes() + random.nextInt(20_000));
-                world.scheduler.once(untilNs(), () -> member.disk.quota(Long.MAX_VALUE));
+                member.host.fillDisk(random.nextInt(20_000));
+                world.scheduler.once(untilNs(), member.host::freeDisk);
             }
             default -> {
                 world.log(member + ": disk stalls");

@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.stele.backup.restore.Progress;
 import io.stele.backup.restore.Replay;
 import io.stele.backup.restore.Target;
-import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.MachineMetadata;
@@ -15,6 +14,8 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.server.sim.SimHost;
+import io.stele.server.sim.Wiring;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
@@ -30,10 +31,7 @@ import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.client.sim.SimClientLink;
 import io.stele.transport.codec.LeaseGrantReplyDecoder;
-import io.stele.transport.peer.sim.SimPeerFaults;
-import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -58,8 +56,7 @@ final class RestoreCheck {
     private final SimMember member;
     private final SplittableRandom random;
     private final SimDisk restored = new SimDisk();
-    private Node node;
-    private SimClientLink link;
+    private SimHost host;
     private long nowNs;
 
     /** {@code member}: whose name and settings the restored member gets. */
@@ -73,7 +70,7 @@ final class RestoreCheck {
         restore(target);
         start();
         Held old = serveNewClients();
-        node.close();
+        host.exit();
         start();
         Held current = serveNewClients();
         for (long lease : old.leases) {
@@ -89,7 +86,7 @@ final class RestoreCheck {
             expect(ApiError.INVALID_AUTH_TOKEN, token, put(0));
             world.coverage.note(Sometimes.TOKEN_OUTLIVED_RESTORE);
         }
-        node.close();
+        host.exit();
     }
 
     private void restore(Target target) {
@@ -119,20 +116,16 @@ final class RestoreCheck {
 
     private void start() {
         nowNs = 1;
-        link = new SimClientLink(CLIENTS, 1 << 20);
-        node = Node.open(new NodeContext()
-                .config(world.config(member))
-                .files(restored.copy().mount())
-                .index(HeapKeyIndex::new)
-                .clients(identity -> link)
-                .peers(new SimPeerNetwork(() -> nowNs, SimPeerFaults.FAIR)::open)
+        host = member.host.isolatedClone(restored, () -> nowNs);
+        NodeContext context = new NodeContext()
+                .config(world.config(member, false))
                 .clock(() -> nowNs)
                 .log(RestoreCheck::smallLog)
                 .pages(pages -> pages.regionBytes(REGION_BYTES))
                 .reserveBytes(0)
                 .ballastBytes(0)
-                .seed(random.nextLong() >>> 1 | 1));
-        node.nodeAgent().onStart();
+                .seed(random.nextLong() >>> 1 | 1);
+        Node node = host.start(context, Wiring.DIRECT);
         for (int i = 0; i < CYCLES_MAX && !node.status().ready(); i++) {
             cycle();
         }
@@ -178,7 +171,7 @@ final class RestoreCheck {
     }
 
     private byte[] call(Identity identity, byte[] request) {
-        SimClient client = link.connect().caller(identity.caller());
+        SimClient client = host.connect().caller(identity.caller());
         client.send(new UnsafeBuffer(request), 0, request.length);
         for (int i = 0; i < CYCLES_MAX; i++) {
             cycle();
@@ -193,10 +186,6 @@ final class RestoreCheck {
 
     private void cycle() {
         nowNs += MS_NS;
-        node.nodeAgent().doWork();
-        node.syncAgent().doWork();
-        node.spaceAgent().doWork();
-        node.writerAgent().doWork();
-        node.checkpointAgent().doWork();
+        host.round();
     }
 }

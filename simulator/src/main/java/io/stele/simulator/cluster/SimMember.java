@@ -3,12 +3,14 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.consensus.Role;
-import io.stele.index.sim.HeapKeyIndex;
+import io.stele.index.KeyIndex;
 import io.stele.machine.StateMachine;
-import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.sim.SimHost;
+import io.stele.server.sim.SimThread;
+import io.stele.server.sim.Wiring;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;
@@ -26,21 +28,17 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.storage.wal.Superblock;
+import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.client.sim.SimClientLink;
-import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One member. Its disk persists, while each start creates a new process and clock. */
+/** Schedules the threads of one {@link SimHost} from the seed, and reports what they do to the checks. */
 public final class SimMember {
     private static final long PAGES_PERIOD_NS = 20 * MS_NS;
     private static final long WRITER_PERIOD_NS = 500 * MS_NS;
@@ -48,7 +46,8 @@ public final class SimMember {
 
     public final int number;
     public final String name;
-    public final SimDisk disk = new SimDisk();
+    public final SimHost host;
+    public final SimDisk disk;
     public final LogTracker log = new LogTracker();
     final MemberRot rot;
     final DiskDelay delay = new DiskDelay();
@@ -57,7 +56,6 @@ public final class SimMember {
     final MemberBackup backup;
 
     final List<ConnectedClient> connectedClients = new ArrayList<>();
-    final Joining joining;
     final NodeSettings settings;
     private final ClusterWorld world;
     private final int nodeSlot;
@@ -70,12 +68,9 @@ public final class SimMember {
     private MemberPageCache pageCache;
 
     DiskFaultInjector diskFaults;
-    private Node node;
     private Build build;
     private MemberClock clock;
-    private SimClientLink link;
     private int bootNumber;
-    private long memberId;
     private long idleNs;
     private long pausedUntilNs;
     private long appendedPosition;
@@ -101,12 +96,12 @@ public final class SimMember {
     /** Whether it will not start again. */
     boolean isGone;
 
-    SimMember(ClusterWorld world, int number, long memberId, Joining joining) {
+    SimMember(ClusterWorld world, int number, SimHost host) {
         this.world = world;
         this.number = number;
-        this.memberId = memberId;
-        this.joining = joining;
-        name = "m" + (number + 1);
+        this.host = host;
+        name = host.name();
+        disk = host.disk();
         rot = new MemberRot(world, this);
         settings = world.options.settings(number);
         random = world.prng.stream(Decision.SCHEDULE, number, 0);
@@ -122,7 +117,7 @@ public final class SimMember {
     }
 
     public Node node() {
-        return node;
+        return host.node();
     }
 
     /** The build that its process runs, or ran last. */
@@ -135,22 +130,12 @@ public final class SimMember {
     }
 
     public long memberId() {
-        return memberId;
+        return host.memberId();
     }
 
     /** The applied index after its last duty cycle. */
     public long applied() {
         return applied;
-    }
-
-    /** Reads the superblock as it would be after a power cut. */
-    public <T> T readDurable(Function<Superblock, T> what) {
-        SimDisk copy = new SimDisk();
-        copy.replace(Superblock.NAME, disk.durableBytes(Superblock.NAME));
-        try (FileStore files = copy.mount();
-                Superblock superblock = Superblock.open(files)) {
-            return what.apply(superblock);
-        }
     }
 
     /** Snapshots installed by all its processes. */
@@ -164,11 +149,11 @@ public final class SimMember {
     }
 
     boolean isUp() {
-        return node != null;
+        return node() != null;
     }
 
     boolean isLeader() {
-        return isUp() && node.raft().role() == Role.LEADER;
+        return isUp() && node().raft().role() == Role.LEADER;
     }
 
     /** Starts its process, if the disk lets it. */
@@ -210,44 +195,17 @@ public final class SimMember {
         disk.plan(diskFaults);
         chargedSyncs = disk.syncCount();
         world.onOpening(this);
-        Ports ports = world.ports.node(number);
-        SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
-        ObservedLink observed = new ObservedLink(newLink, world.coverage, this::onAnswerBegun);
-        Node opened = Node.open(settings.tune(new NodeContext())
-                .config(world.config(this))
-                .featureLevel(build.supportedLevel)
-                .joining(() -> Optional.ofNullable(joining)
-                        .orElseThrow(() -> new IllegalStateException("no member to join through")))
-                .files(ports.files(disk.mount(), bootNumber))
-                .index(() -> ports.index(new HeapKeyIndex()))
-                .clients(identity -> ports.clients(observed))
-                .peers(identity -> world.ports.peers(peers(identity)))
-                .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
-                .clock(world.ports.clock(clock))
-                .backup(backup == null ? null : backup.context())
-                .trace(world.raft.trace(this))
-                .watchLimits(world.options.watchLimits(number))
-                .machine(limits -> world.options.machineLimits(limits, number))
-                .walRetainedBytes(world.options.walRetainedBytes)
-                .leaseCheckpointMs(world.options.leaseCheckpointMs)
-                .seed(Prng.hash(world.prng.seed(), Decision.BOOT, number, currentBootNumber) >>> 1 | 1));
-        node = opened;
-        link = newLink;
-        memberId = node.identity().memberId();
-        node.writerAgent().wakers(() -> wake(world.time.nanoTime()), this::wakeWriterAgent);
-        if (world.options.sleepsUntilDue()) {
-            node.nodeAgent().waker(new UnreportedWakeUps());
-        }
-        node.nodeAgent().onStart();
+        host.limitClients(settings.clientInFlightMax, settings.clientQueueBytes);
+        host.start(context(), new Observers());
         appendedPosition = -1;
-        applied = node.machine().appliedIndex();
-        machineSeen = node.machine();
+        applied = node().machine().appliedIndex();
+        machineSeen = node().machine();
         world.onOpened(this);
         if (backup != null) {
-            backup.onOpened(node);
+            backup.onOpened(node());
         }
         if (pageCache != null) {
-            pageCache.onOpened(node);
+            pageCache.onOpened(node());
         }
         world.scheduler.set(nodeSlot, nowNs + random.nextLong(idleNs));
         world.scheduler.set(syncSlot, nowNs + world.options.fsyncNs);
@@ -259,21 +217,27 @@ public final class SimMember {
         List.of(nodeSlot, syncSlot, checkpointSlot, writerSlot, spaceSlot).forEach(slot -> block(slot, blockedNs()));
     }
 
-    private PeerLink peers(PeerIdentity identity) {
-        memberId = identity.memberId();
-        return new ObservedPeers(
-                world.network.open(identity),
-                new DurabilityCheck(this, world.raft, () -> diskFaults.takeVoteSynced()),
-                this,
-                world);
+    NodeContext context() {
+        return settings.tune(new NodeContext())
+                .config(world.config(this, false))
+                .featureLevel(build.supportedLevel)
+                .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
+                .clock(world.ports.clock(clock))
+                .backup(backup == null ? null : backup.context())
+                .trace(world.raft.trace(this))
+                .watchLimits(world.options.watchLimits(number))
+                .machine(limits -> world.options.machineLimits(limits, number))
+                .walRetainedBytes(world.options.walRetainedBytes)
+                .leaseCheckpointMs(world.options.leaseCheckpointMs)
+                .seed(Prng.hash(world.prng.seed(), Decision.BOOT, number, bootNumber) >>> 1 | 1);
     }
 
     private void onAnswerBegun(long correlationId, boolean isLate) {
-        world.answers.onAnswerBegun(node.machine().appliedIndex(), correlationId, isLate);
+        world.answers.onAnswerBegun(node().machine().appliedIndex(), correlationId, isLate);
     }
 
     SimClient connect() {
-        return link.connect().caller(Identity.ROOT.caller());
+        return host.connect().caller(Identity.ROOT.caller());
     }
 
     /** Sends a request on one of its connections, and has it served at once. */
@@ -353,7 +317,7 @@ public final class SimMember {
 
     private void stopAsTooOld(UnsupportedVersionException e) {
         world.rollout.onTooOld(this);
-        end("stops: " + e.getMessage(), disk::kill);
+        end("stops: " + e.getMessage(), host::kill);
     }
 
     private boolean isLate(int process, long untilNs) {
@@ -377,29 +341,29 @@ public final class SimMember {
         noteGap();
         world.onNodeTurn(this);
         boolean isLong = beginLongTurn();
-        int work = node.nodeAgent().doWork();
+        int work = host.step(SimThread.NODE);
         if (isLong) {
             clock.pass(0, 0);
         }
         block(nodeSlot, blockedNs());
-        world.ports.afterTurn(node);
+        world.ports.afterTurn(node());
         long nowNs = world.time.nanoTime();
         observe();
         if (pageCache != null) {
-            pageCache.afterCycle(node);
+            pageCache.afterCycle(node());
         }
-        if (node.log().appendedPosition() != appendedPosition) {
-            appendedPosition = node.log().appendedPosition();
+        if (node().log().appendedPosition() != appendedPosition) {
+            appendedPosition = node().log().appendedPosition();
             world.levels.check(this);
             wakeSyncAgent();
         }
-        if (node.superblock().hasNotedVote()) {
+        if (node().superblock().hasNotedVote()) {
             wakeSyncAgent();
         }
-        if (node.log().wantsWork()) {
+        if (node().log().wantsWork()) {
             world.scheduler.sooner(spaceSlot, nowNs + world.options.fsyncNs);
         }
-        long waitNs = work > 0 ? world.options.cycleNs : node.nodeAgent().dueNs(sleepNs());
+        long waitNs = work > 0 ? world.options.cycleNs : node().nodeAgent().dueNs(sleepNs());
         world.scheduler.sooner(nodeSlot, nowNs + waitNs);
         for (int i = 0; i < connectedClients.size(); i++) {
             connectedClients.get(i).receive();
@@ -413,7 +377,7 @@ public final class SimMember {
     }
 
     private long sleepNs() {
-        return world.options.sleepsUntilDue() ? node.nodeAgent().sleepNs() : idleNs;
+        return world.options.sleepsUntilDue() ? node().nodeAgent().sleepNs() : idleNs;
     }
 
     /** Simulates a slow apply that is too short to count as a process pause. */
@@ -454,9 +418,9 @@ public final class SimMember {
     }
 
     private void observe() {
-        long now = node.machine().appliedIndex();
-        if (node.machine() != machineSeen) {
-            machineSeen = node.machine();
+        long now = node().machine().appliedIndex();
+        if (node().machine() != machineSeen) {
+            machineSeen = node().machine();
             applied = machineSeen.installedIndex();
             installCount++;
             world.onInstalled(this, applied);
@@ -468,9 +432,9 @@ public final class SimMember {
 
     /** The last duty cycle was interrupted, but clients may have replies for the entries that it applied. */
     private void reportApplied() {
-        if (node != null && node.machine() == machineSeen) {
+        if (node() != null && node().machine() == machineSeen) {
             long from = applied;
-            applied = Math.max(from, node.machine().appliedIndex());
+            applied = Math.max(from, node().machine().appliedIndex());
             if (applied > from) {
                 world.coverage.note(Sometimes.STOPPED_IN_CYCLE_THAT_APPLIED);
             }
@@ -482,15 +446,15 @@ public final class SimMember {
         if (!isUp() || isLate(syncSlot, Calls.WAL_SYNCS)) {
             return;
         }
-        boolean savesVote = node.superblock().hasNotedVote();
-        if (node.syncAgent().hasWork() && beginsSyncs(syncSlot, savesVote ? SUPERBLOCK_SYNCS : 1)) {
+        boolean savesVote = node().superblock().hasNotedVote();
+        if (node().syncAgent().hasWork() && beginsSyncs(syncSlot, savesVote ? SUPERBLOCK_SYNCS : 1)) {
             return;
         }
         begunSyncs.remove(syncSlot);
-        if (node.syncAgent().doWork() > 0) {
+        if (host.step(SimThread.SYNC) > 0) {
             wake(world.time.nanoTime());
         }
-        if (node.syncAgent().hasWork()) {
+        if (node().syncAgent().hasWork()) {
             wakeSyncAgent();
         }
     }
@@ -509,21 +473,21 @@ public final class SimMember {
         if (!isUp() || isLate(spaceSlot, Calls.CHECKPOINTS)) {
             return;
         }
-        if (node.superblock().hasNotes()) {
+        if (node().superblock().hasNotes()) {
             if (beginsSyncs(spaceSlot, SUPERBLOCK_SYNCS)) {
                 return;
             }
             chargedSyncs += SUPERBLOCK_SYNCS;
         }
         begunSyncs.remove(spaceSlot);
-        afterBackgroundStep(spaceSlot, node.spaceAgent().doWork());
+        afterBackgroundStep(spaceSlot, host.step(SimThread.SPACE));
     }
 
     private void stepCheckpointAgent() {
         if (!isUp() || isLate(checkpointSlot, Calls.CHECKPOINTS)) {
             return;
         }
-        afterBackgroundStep(checkpointSlot, node.checkpointAgent().doWork());
+        afterBackgroundStep(checkpointSlot, host.step(SimThread.CHECKPOINT));
     }
 
     private void afterBackgroundStep(int slot, int work) {
@@ -546,7 +510,7 @@ public final class SimMember {
         if (!isUp() || isLate(writerSlot, Calls.VALUE_WRITES)) {
             return;
         }
-        if (node.writerAgent().doWork() > 0) {
+        if (host.step(SimThread.WRITER) > 0) {
             wakeWriterAgent();
         }
         block(writerSlot, blockedNs());
@@ -555,13 +519,13 @@ public final class SimMember {
 
     /** The machine loses its power. */
     void powerCut() {
-        end("power cut", () -> disk.crash(random.nextLong()));
+        end("power cut", () -> host.cutPower(random.nextLong()));
     }
 
     /** Kills the process. The page cache survives. */
     void kill() {
         world.coverage.note(Sometimes.PROCESS_KILLED);
-        end("killed", disk::kill);
+        end("killed", host::kill);
     }
 
     /**
@@ -575,16 +539,16 @@ public final class SimMember {
         }
     }
 
-    private void end(String how, Runnable onDisk) {
+    private void end(String how, Runnable onHost) {
         world.coverage.note(Total.CRASHES);
         if (!isClosing) {
             world.onEnding(this);
         }
         world.log(name + ": " + how);
+        onHost.run();
         forget();
-        onDisk.run();
         world.ports.node(number).afterCrash(disk);
-        disk.quota(Long.MAX_VALUE);
+        host.freeDisk();
         world.onEnded(this);
     }
 
@@ -597,24 +561,17 @@ public final class SimMember {
             world.coverage.note(Sometimes.CLEAN_STOP);
             world.onEnding(this);
             isClosing = true;
-            node.nodeAgent().onClose();
-            node.closeCleanly();
-            node.close();
+            host.stop();
             log.onAllSynced();
             world.log(name + ": clean stop");
             forget();
-            disk.quota(Long.MAX_VALUE);
+            host.freeDisk();
             world.onEnded(this);
         });
     }
 
     private void forget() {
-        if (memberId != 0) {
-            world.network.drop(memberId);
-        }
         isClosing = false;
-        node = null;
-        link = null;
         machineSeen = null;
         world.scheduler.set(nodeSlot, Scheduler.NEVER);
         world.scheduler.set(syncSlot, Scheduler.NEVER);
@@ -629,6 +586,40 @@ public final class SimMember {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Connects a process to the checks, the scheduler and any planted bug. */
+    private final class Observers implements Wiring {
+        private final Ports ports = world.ports.node(number);
+
+        @Override
+        public FileStore files(FileStore files) {
+            return ports.files(files, bootNumber);
+        }
+
+        @Override
+        public KeyIndex index(KeyIndex index) {
+            return ports.index(index);
+        }
+
+        @Override
+        public ClientLink clients(ClientLink link) {
+            return ports.clients(new ObservedLink(link, world.coverage, SimMember.this::onAnswerBegun));
+        }
+
+        @Override
+        public PeerLink peers(PeerLink link) {
+            DurabilityCheck durability = new DurabilityCheck(SimMember.this, world.raft, diskFaults::takeVoteSynced);
+            return world.ports.peers(new ObservedPeers(link, durability, SimMember.this, world));
+        }
+
+        @Override
+        public void beforeAgents(Node node) {
+            node.writerAgent().wakers(() -> wake(world.time.nanoTime()), SimMember.this::wakeWriterAgent);
+            if (world.options.sleepsUntilDue()) {
+                node.nodeAgent().waker(new UnreportedWakeUps());
+            }
+        }
     }
 
     /** The worst case for a quiet node: only messages and ticks make it run all its phases. */

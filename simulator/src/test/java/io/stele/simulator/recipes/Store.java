@@ -3,20 +3,21 @@ package io.stele.simulator.recipes;
 import static io.stele.simulator.recipes.Events.MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.record.RevisionView;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.agent.Wakeable;
+import io.stele.server.sim.SimHost;
+import io.stele.server.sim.SimThread;
+import io.stele.server.sim.Testbed;
+import io.stele.server.sim.Wiring;
 import io.stele.server.watch.WatchLimits;
 import io.stele.simulator.NodeLogs;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.sim.SimClient;
-import io.stele.transport.client.sim.SimClientLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -64,10 +65,9 @@ final class Store implements ChangeListener {
     long downNs;
 
     private final Events events;
-    private SimDisk disk = new SimDisk();
+    private final SimHost host = Testbed.singleHost("sim");
     private Backup backup;
     private Node node;
-    private SimClientLink link;
     private long revision = 1;
     private int bootCount;
     private boolean isOperating;
@@ -84,7 +84,7 @@ final class Store implements ChangeListener {
     }
 
     SimClient connect() {
-        return link.connect();
+        return host.connect();
     }
 
     private void boot() {
@@ -92,17 +92,13 @@ final class Store implements ChangeListener {
         settings.segmentBytes = 32 * 1024;
         settings.checkpointBytes = 1024 * 1024;
 
-        link = new SimClientLink(1024, 1024 * 1024);
-        node = Node.open(settings.tune(new NodeContext())
+        host.limitClients(1024, 1024 * 1024);
+        NodeContext context = settings.tune(new NodeContext())
                 .config(NodeSettings.config("sim", ClusterConfig.alone("sim", "simulation"), 200, 1200))
                 .watchLimits(new WatchLimits().logBytes(64 * 1024).logRevisionsMax(256))
-                .files(disk.mount())
-                .index(HeapKeyIndex::new)
-                .clients(identity -> link)
                 .clock(events::now)
-                .seed(++bootCount));
-        node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
-        node.nodeAgent().onStart();
+                .seed(++bootCount);
+        node = host.start(context, Wiring.DIRECT);
         downNs = events.now();
         work();
     }
@@ -118,11 +114,9 @@ final class Store implements ChangeListener {
             return;
         }
         for (int quiet = 0; quiet < QUIET_CYCLES; ) {
-            int work = node.nodeAgent().doWork() + node.syncAgent().doWork();
+            int work = host.step(SimThread.NODE) + host.step(SimThread.SYNC);
             if (work == 0) {
-                work = node.spaceAgent().doWork()
-                        + node.writerAgent().doWork()
-                        + node.checkpointAgent().doWork();
+                work = host.step(SimThread.SPACE) + host.step(SimThread.WRITER) + host.step(SimThread.CHECKPOINT);
             }
             quiet = work == 0 ? quiet + 1 : 0;
             if (node.machine().revision() > revision) {
@@ -209,7 +203,7 @@ final class Store implements ChangeListener {
         RequestWriter request = new RequestWriter();
         command.accept(request);
         byte[] frame = request.take(1);
-        SimClient operator = link.connect();
+        SimClient operator = host.connect();
         operator.send(new UnsafeBuffer(frame), 0, frame.length);
         isOperating = true;
         work();
@@ -218,7 +212,7 @@ final class Store implements ChangeListener {
     }
 
     void backUp() {
-        backup = new Backup(disk.copy(), new TreeMap<>(keys), revision);
+        backup = new Backup(host.image(), new TreeMap<>(keys), revision);
     }
 
     /** To its clients a restart is a failover: connections break, the term rises, and each lease gets its TTL anew. */
@@ -230,7 +224,7 @@ final class Store implements ChangeListener {
     void restore(long outageNs) {
         stop(outageNs);
         List<Pair> before = List.copyOf(keys.values());
-        disk = backup.disk.copy();
+        host.restore(backup.disk);
         keys = new TreeMap<>(backup.keys);
         revision = backup.revision;
         clusterId++;
@@ -242,7 +236,7 @@ final class Store implements ChangeListener {
         outagesNs.put(events.now(), events.now() + outageNs);
         events.log(() -> "store stops");
         node = null;
-        disk.kill();
+        host.kill();
         wires.forEach(Cable::onServerGone);
         wires.clear();
     }

@@ -58,8 +58,8 @@ public final class DurabilityCheck {
             return;
         }
         try {
-            durableTerm = member.readDurable(Superblock::term);
-            durableVote = member.readDurable(Superblock::vote);
+            durableTerm = member.host.readDurable(Superblock::term);
+            durableVote = member.host.readDurable(Superblock::vote);
         } catch (StorageException e) { // the node would take it for damage to its own state
             throw new Violation("term durable", member + " sends a message, but has no valid superblock on disk", e);
         }

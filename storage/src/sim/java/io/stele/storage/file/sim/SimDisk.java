@@ -180,6 +180,16 @@ public final class SimDisk {
         return copy;
     }
 
+    /** Replaces all files by copies of another disk's. No node may have this disk open. */
+    public synchronized void restore(SimDisk source) {
+        if (mounted != null) {
+            throw new IllegalStateException("the simulated directory is in use");
+        }
+        SimDisk copy = source.copy();
+        files.clear();
+        files.putAll(copy.files);
+    }
+
     // SimFileStore calls the following methods with this disk locked.
 
     boolean holds(SimFileStore store) {
