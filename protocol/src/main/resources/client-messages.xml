@@ -498,6 +498,10 @@
         <field name="requestId" id="3" type="int64" description="Differs for each of its requests to stop"/>
         <field name="joins" id="4" type="uint8" description="1: appends the entry; 0: removes it"/>
     </sbe:message>
+    <sbe:message name="RevisionJumpRequest" id="45" semanticType="INTERNAL" sinceVersion="3" description="From feature level 5: writes may have been lost here. Raises the revision, compacts at it, and ends all simple tokens">
+        <field name="correlationId" id="1" type="int64" description="0"/>
+        <field name="amount" id="2" type="int64" description="Added to the revision; positive"/>
+    </sbe:message>
     <sbe:message name="TokenRequest" id="29" semanticType="INTERNAL" sinceVersion="2" description="Changes the replicated table of simple tokens">
         <field name="correlationId" id="1" type="int64" description="Chosen by the proposing member"/>
         <field name="logIndex" id="2" type="int64" description="RENEW, EXPIRE: see TokenAction"/>

@@ -31,6 +31,7 @@ import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
+import io.stele.transport.codec.RevisionJumpRequestDecoder;
 import io.stele.transport.codec.StopQueueRequestDecoder;
 import org.agrona.DirectBuffer;
 
@@ -228,6 +229,7 @@ final class Commands {
             case INDEX_PURGE -> indexes.operations().purge(sequence);
             case FEATURE_LEVEL -> raiseFeatureLevel();
             case STOP_QUEUE -> changeStopQueue(reply);
+            case REVISION_JUMP -> jumpRevision();
             case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
             case CLOSE_SESSION -> executeCloseSession(principal, reply);
             case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
@@ -267,6 +269,14 @@ final class Commands {
         if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
             space.useExtents();
         }
+    }
+
+    /** What {@link MachineRestore} does to a stopped state, except to its members. */
+    private void jumpRevision() {
+        space.jump(sequence.decode(new RevisionJumpRequestDecoder()).amount());
+        ApiError refusal = compactor.compact(space.revision());
+        assert refusal == null : refusal;
+        tokens.removeAll();
     }
 
     private void changeStopQueue(ReplyEncoder reply) {

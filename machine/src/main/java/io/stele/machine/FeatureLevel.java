@@ -37,6 +37,9 @@ public final class FeatureLevel {
     /** Each type of Raft message has its own layout on the wire. */
     public static final int RAFT_MESSAGE_TYPES = 5;
 
+    /** Log surveys and the revision jump. No leader can raise the level for them, so all members must offer it. */
+    public static final int CONTINUE = 5;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

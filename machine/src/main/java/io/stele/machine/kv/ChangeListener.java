@@ -23,4 +23,7 @@ public interface ChangeListener {
 
     /** Called after the last change of a revision. */
     void onRevision(long main);
+
+    /** Called when the revision has jumped ahead to {@code main}, which has no change. */
+    default void onJump(long main) {}
 }

@@ -49,7 +49,10 @@ public final class KeySpace {
     private final PageStore store;
     private final KeyIndex index;
     private final MachineMetadata metadata;
-    private final long compactedAtBegin;
+
+    /** The compact revision when the state was opened, or after its last jump. */
+    private long compactedAtBegin;
+
     private final StateDigest digest;
     final LeaseTable leases;
 
@@ -152,6 +155,15 @@ public final class KeySpace {
 
     public void begin() {
         assert changes == 0 : "an entry has not been ended";
+    }
+
+    /** Skips revisions that lost writes may have had. No reader can follow the history across them. */
+    public void jump(long amount) {
+        assert changes == 0 && amount > 0 : amount;
+        revision = Math.addExact(revision, amount);
+        metadata.revision(revision);
+        compactedAtBegin = revision;
+        listener.onJump(revision);
     }
 
     /** Makes the changes since {@link #begin} a revision, if there are any. */

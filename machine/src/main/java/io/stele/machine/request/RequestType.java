@@ -34,6 +34,7 @@ import io.stele.transport.codec.MoveLeaderRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.RevisionJumpRequestDecoder;
 import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.SnapshotRequestDecoder;
@@ -375,6 +376,16 @@ public enum RequestType {
             4,
             RouteRule.PROPOSE,
             Availability.INTERNAL_REPAIR,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
+    /** Counts as bookkeeping, so that no alarm refuses it. */
+    REVISION_JUMP(
+            RevisionJumpRequestDecoder.TEMPLATE_ID,
+            5,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
             Validator.NONE,
             Permission.INTERNAL,
             Effect.BOOKKEEPING,

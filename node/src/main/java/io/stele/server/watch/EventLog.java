@@ -148,6 +148,13 @@ final class EventLog implements ChangeListener {
         }
     }
 
+    @Override
+    public void onJump(long main) {
+        if (isOn) {
+            begin(main + 1);
+        }
+    }
+
     /** Frees {@code length} bytes; false if the current revision alone fills the ring. */
     private boolean free(long main, int length) {
         while (head + length - tail > capacity) {

@@ -104,6 +104,7 @@ final class Handlers {
                     TOKEN,
                     FEATURE_LEVEL,
                     STOP_QUEUE,
+                    REVISION_JUMP,
                     INDEX_CREATE,
                     INDEX_DROP,
                     INDEX_BUILD,
