@@ -27,6 +27,7 @@ final class HealthChecks {
             "/readyz",
             List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner"));
 
+    private static final String LOST_WRITES = "stele: writes may be missing";
     private static final String DISK_STALL = "stele: cannot apply";
 
     private static final String DISK_HANGS = DISK_STALL + ": the disk hangs";
@@ -51,17 +52,26 @@ final class HealthChecks {
         status(status -> {
             String alarm = alarm(status, excluded);
             if (alarm != null) {
-                sendHealth(call, alarm);
+                sendHealth(call, alarm + lostWrites(status));
             } else if (status.getLeader() == 0 && !serializable) {
-                sendHealth(call, "RAFT NO LEADER");
+                sendHealth(call, "RAFT NO LEADER" + lostWrites(status));
             } else if (writeFailure(status) != null && !serializable) {
-                sendHealth(call, writeFailure(status));
+                sendHealth(call, writeFailure(status) + lostWrites(status));
             } else {
                 read(
                         serializable,
                         failure -> sendHealth(call, failure == null ? null : "RANGE ERROR:" + Pages.text(failure)));
             }
         });
+    }
+
+    /** What follows the reason while the cluster waits for an operator; otherwise empty. */
+    private static String lostWrites(StatusResponse status) {
+        return status.getErrorsList().stream()
+                .filter(error -> error.startsWith(LOST_WRITES))
+                .map(error -> "; " + error)
+                .findFirst()
+                .orElse("");
     }
 
     /** Why a write through this member would fail, or null. Reads may still work, since they need only heartbeats. */

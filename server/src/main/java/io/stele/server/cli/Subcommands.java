@@ -13,6 +13,7 @@ final class Subcommands {
             Map.entry("token", HostCredentialCommands.Token.class),
             Map.entry("replace", HostCredentialCommands.Replace.class),
             Map.entry("certificate", HostCredentialCommands.ClientCertificate.class),
+            Map.entry("continue", ContinueCommand.class),
             Map.entry("recover", HostRecoveryCommands.Recover.class),
             Map.entry("restore", HostRecoveryCommands.Restore.class));
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** Answers one line of text with another on each TCP connection. The commands tell each other their state with it. */
 final class LineServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LineServer.class);
-    private static final int LINE_LENGTH_MAX = 512;
+    private static final int LINE_LENGTH_MAX = 4_096;
     private static final int CONNECTION_COUNT_MAX = 32;
     private static final int TIMEOUT_MS = 2_000;
 

@@ -93,6 +93,11 @@ public final class Diagnostics {
         quorum.onHeartbeat(leaderCannotCommit);
     }
 
+    /** See {@link QuorumMonitor#surveyFinding}. */
+    public void onSurvey(String finding) {
+        quorum.onSurvey(finding);
+    }
+
     public PeerMonitor peerMonitor() {
         return peerMonitor;
     }

@@ -41,6 +41,7 @@ final class QuorumMonitor {
     private String diskStall;
     private String diskSlowness;
     private String problem;
+    private String surveyFinding;
 
     QuorumMonitor(RaftStatus raft, Peers peers, PeerMonitor monitor, NodeConfig config, long nowNs) {
         this.raft = raft;
@@ -85,6 +86,15 @@ final class QuorumMonitor {
     void onDisk(String stall, String slowness) {
         diskStall = stall;
         diskSlowness = slowness;
+    }
+
+    /** What a survey of the members' logs has found; null if there is a leader. */
+    String surveyFinding() {
+        return surveyFinding;
+    }
+
+    void onSurvey(String finding) {
+        surveyFinding = finding;
     }
 
     void onPause(long pauseNs) {

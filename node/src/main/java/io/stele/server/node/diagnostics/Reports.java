@@ -149,6 +149,9 @@ public final class Reports {
         if (!raft.isLed() && !raft.isLeader()) {
             errors.add("stele: " + survivor.describe());
         }
+        if (quorum.surveyFinding() != null) {
+            errors.add("stele: " + quorum.surveyFinding());
+        }
         return errors.toString();
     }
 }

@@ -1,0 +1,231 @@
+package io.stele.server.node.continuation;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.StateMachine;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.PeerRegistry;
+import io.stele.server.node.settings.NodeConfig;
+import io.stele.server.node.state.StateView;
+import io.stele.server.node.survivor.ContinueRule;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.RevisionJumpRequestEncoder;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.agrona.ExpandableArrayBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * While this member has no leader, surveys the logs and says what {@link ContinueRule} finds. On an operator's command,
+ * it continues the cluster from this member:
+ *
+ * <ol>
+ *   <li>A new survey must permit that.
+ *   <li>Every member grants it a term above all terms and vote floors. Their reports must permit it again.
+ *   <li>It appends one entry in that term, which makes the revision jump.
+ *   <li>Its log now satisfies every vote floor, and no log without that entry can win. Raft does the rest.
+ * </ol>
+ *
+ * <p>The command is not stored. Before the entry is durable, an interruption leaves the cluster waiting as it was.
+ */
+public final class Continuation {
+    /** Leaves room for thousands of such jumps. */
+    public static final long REVISION_BUMP_MAX = 1_000_000_000_000_000L;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Continuation.class);
+
+    /** For the steps that wait for disks. Only the command's answer depends on it. */
+    private static final long STEP_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /** The answer to a command. */
+    public record Outcome(boolean isContinued, String text) {}
+
+    private record Command(long revisionBump, CompletableFuture<Outcome> outcome) {}
+
+    private enum Step {
+        IDLE,
+        /** A survey without a command. */
+        OBSERVE,
+        CHECK,
+        CLAIM,
+        AWAIT_COMMIT
+    }
+
+    private final NodeConfig config;
+    private final ReplicatedLog log;
+    private final StateView state;
+    private final PeerRegistry peers;
+    private final LogSurvey survey;
+    private final Consumer<String> findings;
+    private final AtomicReference<Command> command = new AtomicReference<>();
+    private final CompletableFuture<Void> firstWait = new CompletableFuture<>();
+
+    private Step step;
+    private long deadlineNs;
+    private long nextWorkNs;
+    private String finding;
+    private LogEnd jump;
+
+    /** {@code findings} gets a line for the member's status, and null when it has a leader. */
+    public Continuation(
+            NodeConfig config,
+            ReplicatedLog log,
+            StateView state,
+            PeerRegistry peers,
+            Consumer<String> findings,
+            long nowNs) {
+        this.config = config;
+        this.log = log;
+        this.state = state;
+        this.peers = peers;
+        this.findings = findings;
+        survey = new LogSurvey(log, state, peers, config.bootId());
+        nextWorkNs = nowNs;
+        enter(Step.IDLE, nowNs);
+    }
+
+    public LogSurvey survey() {
+        return survey;
+    }
+
+    /** Completes, on the node's thread, when this member first finds that its cluster waits for lost writes. */
+    public CompletionStage<Void> firstWait() {
+        return firstWait;
+    }
+
+    /** The operator gives up the writes that this member lacks; any thread. */
+    public CompletableFuture<Outcome> request(long revisionBump) {
+        Command wanted = new Command(revisionBump, new CompletableFuture<>());
+        if (revisionBump < 1 || revisionBump > REVISION_BUMP_MAX) {
+            wanted.outcome().complete(refusal("the revision must jump by 1 to " + REVISION_BUMP_MAX));
+        } else if (!command.compareAndSet(null, wanted)) {
+            wanted.outcome().complete(refusal("an earlier command is still at work"));
+        }
+        return wanted.outcome();
+    }
+
+    /** Call before Raft's output is drained. */
+    public void doWork(long nowNs) {
+        if (finding != null && survey.hasLeader()) {
+            finding = null;
+            findings.accept(null);
+        }
+        if (nowNs - nextWorkNs < 0) {
+            return;
+        }
+        nextWorkNs = nowNs + config.heartbeatNs();
+
+        boolean isLate = nowNs - deadlineNs >= 0;
+        switch (step) {
+            case IDLE, OBSERVE -> observe(isLate, nowNs);
+            case CHECK -> check(isLate, nowNs);
+            case CLAIM -> claim(isLate, nowNs);
+            case AWAIT_COMMIT -> awaitCommit(isLate, nowNs);
+        }
+    }
+
+    private void observe(boolean isLate, long nowNs) {
+        if (command.get() != null) {
+            survey.begin(LogSurvey.NO_CLAIM);
+            enter(Step.CHECK, nowNs);
+        } else if (survey.hasLeader()) {
+            enter(Step.IDLE, nowNs);
+        } else if (step == Step.IDLE && isLate) {
+            survey.begin(LogSurvey.NO_CLAIM);
+            enter(Step.OBSERVE, nowNs);
+        } else if (step == Step.OBSERVE && (survey.ask() || isLate)) {
+            publish(survey.result());
+            enter(Step.IDLE, nowNs);
+        }
+    }
+
+    private void publish(ContinueRule rule) {
+        String text = rule.finding() == ContinueRule.Finding.HAS_LEADER ? null : rule.explain(peers::describe);
+        if (rule.awaitsLostWrites() && !Objects.equals(text, finding)) {
+            LOG.error("no leader, because {}", text);
+            firstWait.complete(null);
+        }
+        finding = text;
+        findings.accept(text);
+    }
+
+    private void check(boolean isLate, long nowNs) {
+        if ((survey.ask() || isLate) && confirm(nowNs)) {
+            survey.begin(survey.result().freeTerm());
+            enter(Step.CLAIM, nowNs);
+        }
+    }
+
+    /** Ends the command unless the survey permits it. */
+    private boolean confirm(long nowNs) {
+        ContinueRule rule = survey.result();
+        if (rule.permits(config.memberId())) {
+            return true;
+        }
+        finish(refusal(rule.explain(peers::describe)), nowNs);
+        return false;
+    }
+
+    private void claim(boolean isLate, long nowNs) {
+        if (isLate) {
+            finish(
+                    refusal(
+                            "not all members have agreed in time; check their logs and disks, and run the command again"),
+                    nowNs);
+        } else if (survey.ask() && confirm(nowNs) && log.level().request("a revision jump", FeatureLevel.CONTINUE)) {
+            appendJump(nowNs);
+        }
+    }
+
+    private void appendJump(long nowNs) {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        RevisionJumpRequestEncoder request = new RevisionJumpRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .correlationId(0)
+                .amount(command.get().revisionBump());
+        long logIndex = log.appendUnelected(StateMachine.COMMAND, buffer, request.limit());
+        if (logIndex != 0) {
+            jump = new LogEnd(log.status().term(), logIndex);
+            LOG.warn(
+                    "continuing the cluster from this member, as the operator requests; any writes after index {} are lost",
+                    logIndex - 1);
+            enter(Step.AWAIT_COMMIT, nowNs);
+        }
+    }
+
+    private void awaitCommit(boolean isLate, long nowNs) {
+        if (state.machine().appliedIndex() >= jump.index() && log.termAt(jump.index()) == jump.term()) {
+            finish(
+                    new Outcome(
+                            true,
+                            "the cluster continues from " + peers.describe(config.memberId()) + " at revision "
+                                    + state.machine().revision()),
+                    nowNs);
+        } else if (isLate) {
+            finish(
+                    new Outcome(false, "all members have agreed, but the cluster does not serve yet; follow /health"),
+                    nowNs);
+        }
+    }
+
+    private static Outcome refusal(String reason) {
+        return new Outcome(false, "refusing to continue from this member: " + reason);
+    }
+
+    private void finish(Outcome outcome, long nowNs) {
+        LOG.info("stele continue: {}", outcome.text());
+        enter(Step.IDLE, nowNs);
+        command.getAndSet(null).outcome().complete(outcome);
+    }
+
+    private void enter(Step next, long nowNs) {
+        step = next;
+        deadlineNs =
+                nowNs + config.leaderlessNs() + (next == Step.CLAIM || next == Step.AWAIT_COMMIT ? STEP_NS_MAX : 0);
+    }
+}

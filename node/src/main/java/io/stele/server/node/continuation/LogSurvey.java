@@ -1,0 +1,173 @@
+package io.stele.server.node.continuation;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.PeerRegistry;
+import io.stele.server.node.state.StateView;
+import io.stele.server.node.survivor.ContinueRule;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.MemberReport;
+import io.stele.transport.MalformedMessageException;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.codec.LogQueryDecoder;
+import io.stele.transport.peer.codec.LogQueryEncoder;
+import io.stele.transport.peer.codec.LogReportDecoder;
+import io.stele.transport.peer.codec.LogReportEncoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Asks all members for their logs and vote floors, and answers their queries. Each round has an ID that no other round
+ * or process uses, so a report is never older than the round that counts it.
+ *
+ * <p>A round may claim a term. A member without a leader grants the claim if that term is new to it, and so grants each
+ * term once. It then votes for no candidate in that term, and takes no entries from earlier leaders. It reports once
+ * that is durable. No query changes a vote floor, so a stale one costs a term at most.
+ */
+public final class LogSurvey {
+    /** The claimed term of a round that only asks. */
+    static final long NO_CLAIM = 0;
+
+    private record Query(long fromId, long roundId, long claimedTerm) {}
+
+    private final ReplicatedLog log;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final PeerRegistry peers;
+    private final Long2ObjectHashMap<MemberReport> reports = new Long2ObjectHashMap<>();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+
+    private Query round;
+    private Query granted;
+    private Membership asked;
+
+    LogSurvey(ReplicatedLog log, StateView state, PeerRegistry peers, long bootId) {
+        this.log = log;
+        raft = log.status();
+        this.state = state;
+        this.peers = peers;
+        round = new Query(raft.memberId(), bootId, NO_CLAIM);
+        asked = raft.membership();
+    }
+
+    boolean hasLeader() {
+        return raft.isLeader() || raft.isLed();
+    }
+
+    void begin(long claimedTerm) {
+        round = new Query(raft.memberId(), round.roundId() + 1, claimedTerm);
+        reports.clear();
+        asked = raft.membership().isEmpty() ? seedMembership() : raft.membership();
+    }
+
+    private Membership seedMembership() {
+        LongStream others = peers.others().stream().mapToLong(MemberRecord::memberId);
+        return Membership.ofVoters(LongStream.concat(others, LongStream.of(raft.memberId()))
+                .sorted()
+                .toArray());
+    }
+
+    /** Sends the query to each member that has not answered, and returns whether all have. */
+    boolean ask() {
+        LogQueryEncoder query = new LogQueryEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .roundId(round.roundId())
+                .claimedTerm(round.claimedTerm());
+        boolean isComplete = admit(round);
+        for (long memberId : asked.memberIds()) {
+            if (memberId != raft.memberId() && !reports.containsKey(memberId)) {
+                send(memberId, query.limit());
+                isComplete = false;
+            }
+        }
+        return isComplete;
+    }
+
+    /** The answers so far, and this member's own as of now. */
+    ContinueRule result() {
+        List<MemberReport> all = new ArrayList<>(List.of(ownReport()));
+        reports.values().forEach(all::add);
+        return new ContinueRule(asked, all);
+    }
+
+    /** Takes the query's claim if it can, and returns whether the query may be answered now. */
+    private boolean admit(Query query) {
+        if (query.claimedTerm() > raft.term() && !hasLeader()) {
+            log.reserveTerm(query.claimedTerm());
+            granted = query;
+        }
+        return query.claimedTerm() == NO_CLAIM || (query.equals(granted) && log.isSettledIn(query.claimedTerm()));
+    }
+
+    /** Until the origin is settled, the log has no writes, and its terms may be those of another bootstrap. */
+    private MemberReport ownReport() {
+        boolean hasHistory = !log.awaitsOrigin();
+        return new MemberReport(
+                raft.memberId(),
+                raft.term(),
+                hasHistory ? log.durableEnd() : LogEnd.EMPTY,
+                log.voteFloor(),
+                hasHistory && !state.isFenced() && raft.membership().isVoter(raft.memberId()),
+                hasLeader());
+    }
+
+    public void onQuery(long fromId, DirectBuffer source, int offset, int length) {
+        LogQueryDecoder query = new LogQueryDecoder()
+                .wrapAndApplyHeader(source, offset, header(source, offset, length, LogQueryDecoder.BLOCK_LENGTH));
+        if (!admit(new Query(fromId, query.roundId(), query.claimedTerm()))) {
+            return;
+        }
+        MemberReport own = ownReport();
+        LogReportEncoder report = new LogReportEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .roundId(query.roundId())
+                .term(own.term())
+                .logTerm(own.log().term())
+                .logIndex(own.log().index())
+                .floorTerm(own.floor().term())
+                .floorIndex(own.floor().index())
+                .mayLead((byte) (own.mayLead() ? 1 : 0))
+                .hasLeader((byte) (own.hasLeader() ? 1 : 0));
+        send(fromId, report.limit());
+    }
+
+    public void onReport(long fromId, DirectBuffer source, int offset, int length) {
+        LogReportDecoder report = new LogReportDecoder()
+                .wrapAndApplyHeader(source, offset, header(source, offset, length, LogReportDecoder.BLOCK_LENGTH));
+        if (report.roundId() == round.roundId() && asked.contains(fromId)) {
+            reports.put(
+                    fromId,
+                    new MemberReport(
+                            fromId,
+                            report.term(),
+                            new LogEnd(report.logTerm(), report.logIndex()),
+                            new LogEnd(report.floorTerm(), report.floorIndex()),
+                            report.mayLead() != 0,
+                            report.hasLeader() != 0));
+        }
+    }
+
+    private static MessageHeaderDecoder header(DirectBuffer source, int offset, int length, int blockLengthMin) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(source, offset);
+        if (header.blockLength() < blockLengthMin
+                || header.blockLength() > length - MessageHeaderDecoder.ENCODED_LENGTH) {
+            throw new MalformedMessageException("a log query or report is truncated");
+        }
+        return header;
+    }
+
+    private void send(long memberId, int length) {
+        if (Math.min(log.level().offered(), peers.featureLevel(memberId)) >= FeatureLevel.CONTINUE) {
+            peers.send(memberId, StreamKind.URGENT, buffer, 0, length);
+        }
+    }
+}
