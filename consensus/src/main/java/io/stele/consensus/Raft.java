@@ -176,7 +176,7 @@ public final class Raft implements Leadership, Proposer {
     /**
      * Sets the vote floor after disk damage has truncated the log: the member may have acknowledged entries up to this
      * one. Until its log is repaired, it does not campaign and votes only for candidates whose logs reach the floor, so
-     * no leader is elected without those entries. Must be the first call after construction.
+     * no leader is elected without those entries.
      */
     public void raiseVoteFloor(long logIndex, long logTerm) {
         state.voteFloor().raise(logIndex, logTerm);
@@ -189,15 +189,17 @@ public final class Raft implements Leadership, Proposer {
     }
 
     /**
-     * Becomes a follower, and drops the entries after the commit index, of which there must be some. Safe only if no
-     * leader can have committed them, or under a vote floor that covers them.
+     * Becomes a follower, and drops the entries after the commit index. Safe only if no leader of the member's
+     * history can have committed them, or under a vote floor that covers them.
      */
     public void discardUncommitted() {
         assert !readyTaken;
         state.becomeFollower(state.term(), 0);
         state.candidate().withdraw();
-        log.truncateFrom(log.committed() + 1);
-        trace.onTruncate(config.memberId(), log.committed() + 1);
+        if (log.lastIndex() > log.committed()) {
+            log.truncateFrom(log.committed() + 1);
+            trace.onTruncate(config.memberId(), log.committed() + 1);
+        }
     }
 
     /**
@@ -427,6 +429,10 @@ public final class Raft implements Leadership, Proposer {
     /** The term of the entry at the durable index. */
     public long durableTerm() {
         return log.term(log.durable());
+    }
+
+    public long commitTerm() {
+        return log.term(log.committed());
     }
 
     public long lastTerm() {

@@ -17,7 +17,7 @@ import io.stele.consensus.log.RaftLog;
  * <p>The member reports the loss with a token in its replies. The leader confirms it by echoing the token in its
  * appends.
  */
-final class VoteFloor {
+public final class VoteFloor {
     private final RaftState raft;
     private final RaftLog log;
     private final long token;
@@ -50,11 +50,12 @@ final class VoteFloor {
     }
 
     private boolean isReached() {
-        return reaches(log.durable(), log.term(log.durable()));
+        return reaches(index, term, log.durable(), log.term(log.durable()));
     }
 
-    private boolean reaches(long logIndex, long logTerm) {
-        return logTerm > term || (logTerm == term && logIndex >= index);
+    /** Whether a log that ends at this entry is at least as up to date as the floor. */
+    public static boolean reaches(long floorIndex, long floorTerm, long logIndex, long logTerm) {
+        return logTerm > floorTerm || (logTerm == floorTerm && logIndex >= floorIndex);
     }
 
     private boolean hasReachedLeaderCommit() {
@@ -76,6 +77,6 @@ final class VoteFloor {
 
     /** Whether a candidate's log that ends at this entry satisfies the vote floor. */
     boolean isSatisfiedBy(long otherLastIndex, long otherLastTerm) {
-        return !isInForce() || reaches(otherLastIndex, otherLastTerm);
+        return !isInForce() || reaches(index, term, otherLastIndex, otherLastTerm);
     }
 }

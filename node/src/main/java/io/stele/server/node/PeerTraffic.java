@@ -7,6 +7,8 @@ import io.stele.server.node.counters.RoundTrips;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.diagnostics.LeadershipLog;
 import io.stele.server.node.diagnostics.PeerMonitor;
+import io.stele.server.node.identity.PeerAdmission;
+import io.stele.server.node.identity.PeerAdmission.Verdict;
 import io.stele.server.node.integrity.CorruptionCheck;
 import io.stele.server.node.integrity.StateRecovery;
 import io.stele.server.node.log.ReplicatedLog;
@@ -176,11 +178,11 @@ final class PeerTraffic implements PeerHandler {
     private void dispatch(long from, DirectBuffer buffer, int offset, int length, long nowNs) {
         int templateId = reader.templateId(buffer, offset, length);
         origins.observeSaved();
-        if (!mayReceive(from, templateId)) {
+        if (MessageReader.isRaft(templateId)) {
+            onMessage(decode(from, buffer, offset, length), nowNs);
             return;
         }
-        if (MessageReader.isRaft(templateId)) {
-            step(decode(from, buffer, offset, length), nowNs);
+        if (!mayReceive(from, templateId)) {
             return;
         }
         hasBeenActive |= templateId != IntroductionDecoder.TEMPLATE_ID;
@@ -211,7 +213,8 @@ final class PeerTraffic implements PeerHandler {
             case IntroductionDecoder.TEMPLATE_ID -> true;
             case ProvisionalPeerDecoder.TEMPLATE_ID ->
                 !origins.isRefused(from); // a moved member may need it for its handshake
-            case SnapshotChunkDecoder.TEMPLATE_ID -> origins.sharesOrigin(from);
+            case SnapshotChunkDecoder.TEMPLATE_ID ->
+                PeerAdmission.admitsSnapshot(handshake.standing(), origins.reportOf(from));
             default -> origins.isAdmitted(from);
         };
     }
@@ -226,34 +229,46 @@ final class PeerTraffic implements PeerHandler {
         return message;
     }
 
-    private void step(Message message, long nowNs) {
+    private void onMessage(Message message, long nowNs) {
         hasBeenActive |= message.type() != MessageType.HEARTBEAT && message.type() != MessageType.HEARTBEAT_REPLY;
-        if (!handshake.mayStep(message) || hasNoSpaceFor(message) || !origins.accept(message)) {
-            return;
+        handshake.onMessage(message);
+        admit(message, nowNs);
+    }
+
+    private void admit(Message message, long nowNs) {
+        long from = message.from();
+        Verdict verdict = PeerAdmission.RULES.decide(handshake.standing(), origins.reportOf(from), message, hasSpace());
+        switch (verdict) {
+            case STEP -> step(message, message.entryCount(), nowNs);
+            case STEP_WITHOUT_ENTRIES -> step(message, 0, nowNs);
+            case STEP_WITHOUT_COMMIT_INDEX -> step(message.commit(0), 0, nowNs);
+            case ADOPT_ORIGIN -> {
+                origins.adoptFrom(from);
+                admit(message, nowNs);
+            }
+            case REFUSE_PEER -> origins.onContradiction(from, nowNs);
+            case NOTIFY_REMOVED -> notifyRemovedMember(message, nowNs);
+            case DROP -> {}
         }
+    }
+
+    private void step(Message message, int entryLimit, long nowNs) {
         if (message.type() == MessageType.HEARTBEAT_REPLY) {
             roundTrips.onReply(message.from(), message.term(), message.round(), nowNs);
         }
-        // A removed leader keeps leading until its successor has caught up.
-        if (!peers.isInRemovalGrace(message.from()) || message.from() == raft.leaderId()) {
-            leadership.onMessage(message, nowNs);
-            log.step(message);
-            if (message.type() == MessageType.HEARTBEAT && message.from() == raft.leaderId()) {
-                diagnostics.onHeartbeat(message.cannotCommit());
-            } else if (message.type() == MessageType.APPEND && message.from() == raft.leaderId()) {
-                leaderCommit = message.commit();
-            }
-        } else if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE) {
-            notifyRemovedMember(message, nowNs);
+        leadership.onMessage(message, nowNs);
+        log.step(message, entryLimit);
+        if (message.type() == MessageType.HEARTBEAT && message.from() == raft.leaderId()) {
+            diagnostics.onHeartbeat(message.cannotCommit());
+        } else if (message.type() == MessageType.APPEND && message.from() == raft.leaderId()) {
+            leaderCommit = message.commit();
         }
     }
 
     /** A fenced member writes no checkpoints, so its WAL only grows. On a full disk it votes but accepts no entries. */
-    private boolean hasNoSpaceFor(Message message) {
-        return message.type() == MessageType.APPEND
-                && message.entryCount() > 0
-                && ((state.isFenced() && state.isDiskFull())
-                        || (awaitsSegment() && time.nanoTime() - hadSegmentNs >= DEFERRAL_NS_MAX));
+    private boolean hasSpace() {
+        return !(state.isFenced() && state.isDiskFull())
+                && !(awaitsSegment() && time.nanoTime() - hadSegmentNs >= DEFERRAL_NS_MAX);
     }
 
     /** A removed member campaigns until it learns that its removal is committed. The rejection carries that index. */
@@ -273,6 +288,7 @@ final class PeerTraffic implements PeerHandler {
     public void onPeerRestarted(long memberId) {
         LOG.info("member {} connected", peers.describe(memberId));
         peers.onPeerRestarted(memberId);
+        origins.onPeerRestarted(memberId);
         sender.onPeerRestarted(memberId);
         pipeline.onPeerStopped(memberId);
         snapshots.onPeerRestarted(memberId);

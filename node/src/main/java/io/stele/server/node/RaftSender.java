@@ -74,8 +74,7 @@ final class RaftSender {
 
     void send(Message message, long nowNs) {
         PeerVersion version = peers.version(message.to());
-        if (version == null && message.type() != MessageType.SNAPSHOT) {
-            // The peer's origin is unknown or foreign, and an older release would not check this member's.
+        if (!peers.maySend(message.to(), message.type()) && message.type() != MessageType.SNAPSHOT) {
             if (message.type() == MessageType.APPEND) {
                 unreachable.addLong(message.to());
             }
@@ -97,7 +96,7 @@ final class RaftSender {
     }
 
     private void append(Message message, int receiverLevel) {
-        if (!peers.mayReplicateTo(message.to()) || isTooNewForReceiver(message)) {
+        if (isTooNewForReceiver(message)) {
             unreachable.addLong(message.to());
             return;
         }

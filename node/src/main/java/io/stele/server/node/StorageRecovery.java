@@ -9,6 +9,7 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
 import io.stele.server.node.agent.SpaceGuard;
+import io.stele.server.node.identity.OriginRules;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeIdentity;
@@ -110,7 +111,6 @@ final class StorageRecovery implements AutoCloseable {
                 setAside);
         openLogAndState();
         metadata.saveOrigin(origin());
-        metadata.beginIncarnationAfter(metadata.incarnation());
         if (config.cluster().forcesNew()) {
             forkBackup();
             new ForceNewCluster(metadata, wal, state).begin(config, drawOrigin(ClusterOrigin.Status.SETTLED));
@@ -317,6 +317,10 @@ final class StorageRecovery implements AutoCloseable {
         metadata.raiseVoteFloor(
                 isEndKnown ? salvage.lastIndex() : WalSalvage.UNKNOWN,
                 isEndKnown ? salvage.lastTerm() : metadata.term());
+        if (state.machine().appliedIndex() > 0 && !metadata.origin().equals(ClusterOrigin.UNDRAWN)) {
+            // Without the entries that it has applied, the directory would pass for a restored one.
+            metadata.saveOrigin(OriginRules.afterCommit(metadata.origin()));
+        }
         salvage.cut();
         wal = Wal.open(files, walContext);
         boolean endsBeforeState = wal.lastIndex() < state.machine().appliedIndex();

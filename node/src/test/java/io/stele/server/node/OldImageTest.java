@@ -61,6 +61,12 @@ final class OldImageTest {
         leader.kill();
         restored.kill();
         restore(restored, image);
+        for (int i = 0; i < 5; i++) {
+            restored.failStart();
+            restored.start();
+            cluster.rounds(50);
+            restored.kill();
+        }
         behind.start();
         restored.start();
         cluster.rounds(3000);

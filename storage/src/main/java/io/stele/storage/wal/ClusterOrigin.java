@@ -18,7 +18,7 @@ public record ClusterOrigin(long id, Status status) {
     /** That of every cluster that a release without origins has created. */
     public static final ClusterOrigin LEGACY = new ClusterOrigin(0, Status.LEGACY);
 
-    /** The bits below the tag count starts and minutes, which is enough for centuries. */
+    /** The bits below the tag count handshakes and minutes, which is enough for centuries. */
     private static final int TAG_SHIFT = 28;
 
     private static final long TAG_COUNT = 1 << 22;

@@ -170,9 +170,9 @@ public final class Superblock implements AutoCloseable {
         noted = next;
     }
 
-    /** Whether a staged origin is not visible yet. */
-    public boolean hasNotedOrigin() {
-        return !noted.origin.equals(content.origin);
+    /** Like {@link #origin}, including a staged one. */
+    public ClusterOrigin notedOrigin() {
+        return noted.origin;
     }
 
     public long memberId() {
@@ -304,7 +304,7 @@ public final class Superblock implements AutoCloseable {
         save(noted);
     }
 
-    /** Durably returns to the incarnation number of a new directory's first start. */
+    /** Durably returns to an incarnation number below the voting range. */
     public void resetIncarnation() {
         SuperblockContent next = noted.next();
         next.incarnation = 1;

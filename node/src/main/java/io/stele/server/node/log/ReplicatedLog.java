@@ -30,7 +30,7 @@ import org.agrona.DirectBuffer;
  * <p>Durability rests on the order of the steps in {@link #handle}:
  *
  * <ol>
- *   <li>the {@link SyncAgent} saves term and vote: Raft sends only save reports until then, and {@link #step} takes no
+ *   <li>the {@link SyncAgent} saves term and vote: Raft sends only save reports until then, and admission passes no
  *       entries of that term;
  *   <li>a snapshot replaces the state, durably, before the WAL is reset;
  *   <li>entries are appended, and the {@link SyncAgent} syncs them concurrently;
@@ -120,16 +120,14 @@ public final class ReplicatedLog {
     }
 
     /** Entries are checked before Raft sees them: one that is too new changes neither the term nor the WAL. */
-    public void step(Message message) {
+    public void step(Message message, int entryLimit) {
         int needed = FeatureLevel.BASE;
         for (int i = 0; i < message.entryCount(); i++) {
             needed = Math.max(needed, level.of(message.entries().get(i)));
         }
         level.adopt("a log entry", needed);
-        // Recovery takes a WAL that is ahead of the superblock's term for damage.
-        int offered = message.term() > metadata.term() ? 0 : message.entryCount();
         int taken = 0;
-        while (taken < offered && takes(message.entries().get(taken))) {
+        while (taken < entryLimit && takes(message.entries().get(taken))) {
             taken++;
         }
         message.keepEntries(taken);
@@ -230,15 +228,31 @@ public final class ReplicatedLog {
         return canAppend(length) && reserve(length) ? raft.appendUnelected(type, payload, 0, length) : 0;
     }
 
-    /** See {@link Raft#discardUncommitted}. No restart brings back an entry once this method has returned. */
-    public void discardUncommitted() {
+    /**
+     * See {@link Raft#discardUncommitted}. No restart brings back an entry once this method has returned.
+     *
+     * @param mayBeCounted whether a leader may count on the entries, so that a vote floor has to cover them
+     */
+    public void discardUncommitted(boolean mayBeCounted) {
         long first = raft.commitIndex() + 1;
-        if (first <= raft.lastIndex()) {
-            raft.discardUncommitted();
+        if (mayBeCounted && first <= raft.lastIndex()) {
+            metadata.raiseVoteFloor(raft.lastIndex(), raft.lastTerm());
+            raft.raiseVoteFloor(metadata.voteFloorIndex(), metadata.voteFloorTerm());
+        }
+        raft.discardUncommitted();
+        if (first <= wal.lastIndex()) {
             setAside.keepFrom(first);
             wal.truncateFrom(first);
             wal.sync();
         }
+    }
+
+    public long lastTerm() {
+        return raft.lastTerm();
+    }
+
+    public long commitTerm() {
+        return raft.commitTerm();
     }
 
     /** Removes the persisted vote floor once the log has reached it; returns whether it did. */

@@ -1,46 +1,37 @@
 package io.stele.server.node.member;
 
 import io.stele.consensus.Message;
-import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
 import io.stele.membership.Membership;
 import io.stele.server.config.Version;
+import io.stele.server.node.identity.Incarnation;
+import io.stele.server.node.identity.OriginRules;
+import io.stele.server.node.identity.Standing;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
-import io.stele.storage.wal.ClusterOrigin;
-import io.stele.storage.wal.Superblock;
-import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.IntroductionDecoder;
-import io.stele.transport.peer.codec.IntroductionEncoder;
-import io.stele.transport.peer.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongHashSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Detects a member that was started from an old copy of its data directory, and so has forgotten votes and acknowledged
- * entries. The message schema calls the handshake {@code Introduction}.
+ * entries. {@link Incarnation} has the rules.
  *
  * <ol>
- *   <li>A member persists an incarnation number and sends it to all peers, which persist it before they acknowledge it.
- *   <li>A member neither votes nor campaigns until a quorum has acknowledged its incarnation. A lagging member may use
+ *   <li>A new process asks its peers which incarnation number they remember of it.
+ *   <li>A higher number than its own reveals a rollback. The member then gives up voting in far more terms than can
+ *       have passed, and sets an unbounded vote floor.
+ *   <li>After their answers it saves the next number, which the peers save too before they acknowledge it.
+ *   <li>The member neither votes nor campaigns until a quorum has acknowledged that number. A lagging member may use
  *       the newest configuration that its peers report ({@link PeerConfigurations}).
- *   <li>A new directory has small numbers, and its first handshake raises them above all of those. Peers therefore
- *       recognise an emptied directory, however often it was started before they hear from it.
- *   <li>A member whose incarnation, or a later one, is known under another boot ID was rolled back. It gives up voting
- *       in far more terms than can have passed, sets an unbounded vote floor and returns to a small number.
- *   <li>It takes a new incarnation only when it learns that a leader was elected without it. Until then it can neither
- *       vote nor acknowledge an entry, so its real disk, if that was only not mounted, may return as if nothing had
- *       happened. The directory beneath the mount keeps its small number, and so never passes for that disk.
- *   <li>A member that peers keep refusing is unreachable or has a duplicate. It logs that and stays out of elections.
+ *   <li>It repeats the first three steps once a minute, so that an image of a running member ages too.
  * </ol>
  */
 public final class IncarnationHandshake {
@@ -54,16 +45,6 @@ public final class IncarnationHandshake {
     private static final long UNACKNOWLEDGED_WARNING_NS = TimeUnit.SECONDS.toNanos(8);
     private static final long NEVER = Long.MIN_VALUE;
 
-    /** Far more terms than can have passed unnoticed: with pre-vote, each one takes a real election. */
-    private static final long ABSTENTION_TERMS = 1 << 16;
-
-    private static final int BLOCK_LENGTH_MIN = IntroductionDecoder.appliedIndexEncodingOffset();
-    private static final int BLOCK_LENGTH_WITH_STATE = IntroductionDecoder.voterCountEncodingOffset();
-    private static final int BLOCK_LENGTH_WITH_VOTERS = IntroductionDecoder.offeredLevelEncodingOffset();
-    private static final int BLOCK_LENGTH_WITH_LEVELS = IntroductionDecoder.originIdEncodingOffset();
-    private static final int BLOCK_LENGTH_WITH_ORIGIN =
-            IntroductionDecoder.hasHistoryEncodingOffset() + IntroductionDecoder.hasHistoryEncodingLength();
-
     private final NodeConfig config;
     private final MemberMetadata metadata;
     private final ReplicatedLog log;
@@ -75,11 +56,12 @@ public final class IncarnationHandshake {
     private final AddressChange address;
     private final OriginCheck origins;
     private final PeerConfigurations configurations = new PeerConfigurations();
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final IntroductionDecoder introduction = new IntroductionDecoder();
-    private final IntroductionEncoder encoder = new IntroductionEncoder();
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
+    private final Standing standing;
+    private final HandshakeCodec codec;
+
+    /** The peers that have answered since the incarnation number became due to rise. */
+    private final LongHashSet answeredBy = new LongHashSet();
+
     private long nextSendNs;
     private long nextRepeatNs;
     private long nextIncarnationNs;
@@ -87,10 +69,10 @@ public final class IncarnationHandshake {
     private long lastStaleBootId;
     private int announcedLevel;
     private boolean isComplete;
-    private boolean knowsLaterLeader;
-
-    /** After a rollback, the highest incarnation that a peer remembers. 0 once this member has a later one. */
-    private long lostIncarnation;
+    private boolean isRiseDue = true;
+    private boolean knowsLeader;
+    private long usedIncarnation;
+    private long stagedIncarnation;
 
     public IncarnationHandshake(
             NodeConfig config,
@@ -109,7 +91,10 @@ public final class IncarnationHandshake {
         acknowledgedBy = peers.acknowledgedBy();
         this.provisionalPeers = provisionalPeers;
         address = new AddressChange(config, state, peers, provisionalPeers, nowNs);
-        origins = new OriginCheck(metadata, log, peers);
+        standing = new LiveStanding(metadata, log, peers, address, this::isComplete);
+        origins = new OriginCheck(metadata, log, peers, standing);
+        codec = new HandshakeCodec(knowsOrigins());
+        usedIncarnation = Math.max(metadata.incarnation(), knowsOrigins() ? 0 : 1);
         nextSendNs = nowNs;
         nextRepeatNs = nowNs;
         nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
@@ -124,33 +109,21 @@ public final class IncarnationHandshake {
         return isComplete;
     }
 
-    /** Whether a message of the core may be stepped now. */
-    public boolean mayStep(Message message) {
-        MessageType type = message.type();
-        if (withholdsIncarnation() && origins.sharesOrigin(message.from())) {
-            knowsLaterLeader = switch (type) {
-                case APPEND, HEARTBEAT -> message.term() >= raft.term();
-                case PRE_VOTE, VOTE -> message.logTerm() > metadata.voteFloorTerm();
-                default -> false;
-            };
-            replaceLostIncarnation();
-        }
-        return isComplete || (!address.isUnlisted() && type != MessageType.VOTE && type != MessageType.PRE_VOTE);
+    public Standing standing() {
+        return standing;
     }
 
-    private boolean withholdsIncarnation() {
-        return !knowsLaterLeader && metadata.hasUnboundedVoteFloor() && knowsOrigins();
-    }
-
-    private void replaceLostIncarnation() {
-        if (lostIncarnation != 0 && !withholdsIncarnation()) {
-            metadata.beginIncarnationAfter(lostIncarnation);
-            lostIncarnation = 0;
+    /** Observes a Raft message, whether or not it is admitted. */
+    public void onMessage(Message message) {
+        if (isRiseDue && origins.sharesOrigin(message.from())) {
+            knowsLeader |= Incarnation.showsLeader(message, raft.term(), metadata.voteFloorTerm());
         }
     }
 
     public int doWork(long nowNs) {
-        replaceLostIncarnation();
+        if (isRiseDue) {
+            raiseIncarnation(nowNs);
+        }
         if (origins.advance()) {
             nextSendNs = nowNs;
             nextRepeatNs = nowNs;
@@ -161,10 +134,10 @@ public final class IncarnationHandshake {
             return 0;
         }
         nextSendNs = nowNs + SEND_INTERVAL_NS;
-        checkComplete(nowNs);
+        checkComplete();
         address.doWork(isComplete, nowNs);
         origins.expire(nowNs);
-        advanceIncarnation(nowNs);
+        scheduleRise(nowNs);
         boolean repeats =
                 nowNs - nextRepeatNs >= 0 || announcedLevel != log.level().onDisk();
         announcedLevel = log.level().onDisk();
@@ -192,16 +165,39 @@ public final class IncarnationHandshake {
                 : !origins.isRefused(memberId);
     }
 
-    /** The number also rises while the process runs, so that a restored VM image is detected too. */
-    private void advanceIncarnation(long nowNs) {
-        if (isComplete && knownIds().length > 1 && origins.needsTag() && !metadata.hasStaged()) {
-            nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
-            metadata.stageTaggedIncarnation();
+    private Incarnation incarnation() {
+        return new Incarnation(metadata.incarnation(), usedIncarnation);
+    }
+
+    private void scheduleRise(long nowNs) {
+        boolean isRising = isRiseDue || metadata.incarnation() < stagedIncarnation;
+        if (!isRising
+                && (nowNs - nextIncarnationNs >= 0 || lacksTag(metadata.incarnation()))
+                && knownIds().length > 1) {
+            askForRise(nowNs);
         }
-        if (isComplete && nowNs - nextIncarnationNs >= 0 && knownIds().length > 1) {
+    }
+
+    private void askForRise(long nowNs) {
+        isRiseDue = true;
+        knowsLeader = false;
+        answeredBy.clear();
+        nextRepeatNs = nowNs;
+    }
+
+    private void raiseIncarnation(long nowNs) {
+        boolean awaitsLeader = metadata.hasUnboundedVoteFloor() && knowsOrigins();
+        if (Incarnation.mayRise(isQuorum(answeredBy), knowsLeader, awaitsLeader)) {
+            long next = incarnation().next();
+            stagedIncarnation = lacksTag(next) ? metadata.origin().taggedAfter(next) : next;
+            metadata.stageIncarnation(stagedIncarnation);
+            isRiseDue = false;
             nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
-            metadata.stageNextIncarnation();
         }
+    }
+
+    private boolean lacksTag(long number) {
+        return OriginRules.usesTag(standing) && !metadata.origin().isTagOf(number) && knownIds().length > 1;
     }
 
     /** All member IDs; for a member without state, those of its seed members. */
@@ -222,30 +218,25 @@ public final class IncarnationHandshake {
         sendHandshake(memberId, true);
     }
 
-    private void checkComplete(long nowNs) {
-        if (isComplete || lostIncarnation != 0 || !isAcknowledgedByQuorum(raft.membership())) {
-            return;
-        }
-        if (metadata.beginVotingIncarnation()) {
-            acknowledgedBy.clear();
-            nextSendNs = nowNs;
-        }
-        isComplete = isAcknowledgedByQuorum(raft.membership());
+    private void checkComplete() {
+        isComplete = isComplete || isQuorum(acknowledgedBy);
     }
 
-    private boolean isAcknowledgedByQuorum(Membership membership) {
+    /** Whether these peers and this member are enough to speak for the cluster. */
+    private boolean isQuorum(LongHashSet peerIds) {
         if (address.isUnlisted()) {
-            return address.isInEveryQuorum(acknowledgedBy::contains);
+            return address.isInEveryQuorum(peerIds::contains);
         }
         // A member without a state may have lost it, and must not vote before its peers have checked.
-        long[] voters = membership.isEmpty() ? knownIds() : membership.voters();
-        int acknowledged = 0;
+        long[] voters =
+                raft.membership().isEmpty() ? knownIds() : raft.membership().voters();
+        int count = 0;
         for (long memberId : voters) {
-            acknowledged += acknowledgedBy.contains(memberId) ? 1 : 0;
+            count += peerIds.contains(memberId) ? 1 : 0;
         }
-        return acknowledged >= voters.length / 2
+        return count >= voters.length / 2
                 || configurations.isAcknowledgedByQuorum(
-                        acknowledgedBy, state.machine().appliedIndex());
+                        peerIds, state.machine().appliedIndex());
     }
 
     /** Of this member's configuration, if it is a voter in it. */
@@ -256,9 +247,8 @@ public final class IncarnationHandshake {
 
     private void sendHandshake(long memberId, boolean asks) {
         boolean tells = origins.mayTellIncarnation(memberId);
-        encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .incarnation(tells && !withholdsIncarnation() ? metadata.incarnation() : 0)
-                .bootId(config.bootId())
+        long number = knowsOrigins() ? incarnation().own() : Math.max(1, metadata.incarnation());
+        codec.write(tells ? number : 0, config.bootId(), log.level().onDisk())
                 .knownIncarnation(tells ? metadata.peerIncarnation(memberId) : 0)
                 .knownBootId(tells ? metadata.peerBootId(memberId) : 0)
                 .term(raft.term())
@@ -267,82 +257,40 @@ public final class IncarnationHandshake {
                 .memberDigest(state.machine().members().digestLow())
                 .voterCount(voterCount())
                 .offeredLevel(log.level().offered())
-                .diskLevel(log.level().onDisk())
                 .clusterLevel(state.machine().featureLevel())
                 .release(Version.NUMBER)
                 .originId(metadata.origin().id())
                 .originStatus((short) metadata.origin().status().code())
                 .leads((byte) (raft.isLeader() ? 1 : 0))
-                .hasHistory((byte) (origins.hasHistory() ? 1 : 0));
-        int blockLength = knowsOrigins() ? IntroductionEncoder.BLOCK_LENGTH : BLOCK_LENGTH_WITH_LEVELS;
-        headerEncoder.blockLength(blockLength);
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + blockLength;
-        peers.send(memberId, StreamKind.URGENT, buffer, 0, length);
+                .hasHistory((byte) (standing.hasHistory() ? 1 : 0));
+        peers.send(memberId, StreamKind.URGENT, codec.buffer(), 0, codec.length());
     }
 
     public void onHandshake(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
-        header.wrap(source, offset);
-        if (header.blockLength() < BLOCK_LENGTH_MIN
-                || header.blockLength() > length - MessageHeaderDecoder.ENCODED_LENGTH) {
-            throw new MalformedMessageException("a handshake message is truncated");
-        }
-        introduction.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
-        if (!origins.onReport(memberId, readOrigin(), nowNs)) {
-            if (introduction.asks() == 1) {
-                sendHandshake(memberId, false); // so that the peer can report the mismatch too
+        IntroductionDecoder handshake = codec.read(source, offset, length);
+        boolean isAdmitted = origins.onReport(memberId, codec.origin(), nowNs);
+        if (isAdmitted) {
+            // First, so that a member that is too old for its cluster stops before it writes anything.
+            log.level().adopt("the cluster", codec.clusterLevel());
+            peers.onVersion(memberId, codec.version(nowNs));
+            recordPeer(memberId, handshake.incarnation(), handshake.bootId());
+            if (codec.hasVoterCount()) {
+                configurations.put(
+                        memberId, handshake.appliedIndex(), handshake.memberDigest(), handshake.voterCount());
             }
-            return;
+            checkOwnIncarnation(memberId, handshake, nowNs);
         }
-        peers.onVersion(memberId, readVersion(nowNs));
-        recordPeer(memberId, introduction.incarnation(), introduction.bootId());
-        if (header.blockLength() >= BLOCK_LENGTH_WITH_VOTERS) {
-            configurations.put(
-                    memberId, introduction.appliedIndex(), introduction.memberDigest(), introduction.voterCount());
+        if (handshake.asks() == 1) {
+            sendHandshake(memberId, false); // also to a refused peer, so that it can report the mismatch too
         }
-        checkOwnIncarnation(
-                memberId, introduction.knownIncarnation(), introduction.knownBootId(), introduction.term(), nowNs);
-        if (introduction.asks() == 1) {
-            sendHandshake(memberId, false);
-        }
-        if (header.blockLength() >= BLOCK_LENGTH_WITH_STATE) {
-            provisionalPeers.onState(memberId, introduction.appliedIndex(), introduction.memberDigest());
+        if (isAdmitted && codec.hasState()) {
+            provisionalPeers.onState(memberId, handshake.appliedIndex(), handshake.memberDigest());
         }
     }
 
-    /** False only where the simulator runs this code as an older release. */
+    /** False only where the simulator runs this code as an older release, which always tells a number. */
     private boolean knowsOrigins() {
         return log.level().supports(FeatureLevel.CLUSTER_ORIGIN);
-    }
-
-    private OriginCheck.Report readOrigin() {
-        long bootId = introduction.bootId();
-        if (header.blockLength() < BLOCK_LENGTH_WITH_ORIGIN || !knowsOrigins()) {
-            boolean isBlank = header.blockLength() >= BLOCK_LENGTH_WITH_STATE
-                    && introduction.appliedIndex() == 0
-                    && introduction.incarnation() < Superblock.FIRST_VOTING_INCARNATION;
-            return new OriginCheck.Report(bootId, ClusterOrigin.LEGACY, 0, isBlank, introduction.incarnation());
-        }
-        try {
-            ClusterOrigin origin =
-                    new ClusterOrigin(introduction.originId(), ClusterOrigin.Status.of(introduction.originStatus()));
-            return new OriginCheck.Report(
-                    bootId,
-                    origin,
-                    introduction.leads() == 1 ? introduction.term() : 0,
-                    introduction.hasHistory() == 0,
-                    0);
-        } catch (IllegalArgumentException e) {
-            throw new MalformedMessageException(e.getMessage());
-        }
-    }
-
-    /** Comes first: a member that is too old for its cluster stops before it writes anything. */
-    private PeerVersion readVersion(long nowNs) {
-        if (header.blockLength() < BLOCK_LENGTH_WITH_LEVELS) {
-            return new PeerVersion("", FeatureLevel.BASE, FeatureLevel.BASE, nowNs);
-        }
-        log.level().adopt("the cluster", introduction.clusterLevel());
-        return new PeerVersion(introduction.release(), introduction.offeredLevel(), introduction.diskLevel(), nowNs);
     }
 
     private void recordPeer(long memberId, long incarnation, long bootId) {
@@ -360,34 +308,38 @@ public final class IncarnationHandshake {
         }
     }
 
-    private void checkOwnIncarnation(long memberId, long knownIncarnation, long knownBootId, long term, long nowNs) {
-        if (lostIncarnation != 0 && knownIncarnation <= lostIncarnation) {
-            unacknowledgedSinceNs = NEVER;
-            return;
-        }
-        if (knownBootId == config.bootId()) {
-            if (knownIncarnation > metadata.incarnation()) {
-                throw new RollbackDetectedException("rollback of the running process detected (a restored VM?): member "
-                        + peers.describe(memberId) + " has seen incarnation " + knownIncarnation
-                        + ", and this process has "
-                        + metadata.incarnation());
-            }
-            unacknowledgedSinceNs = NEVER;
-            if (knownIncarnation == metadata.incarnation()) {
+    private void checkOwnIncarnation(long memberId, IntroductionDecoder handshake, long nowNs) {
+        long remembered = handshake.knownIncarnation();
+        boolean isOfThisProcess = handshake.knownBootId() == config.bootId();
+        switch (incarnation().compare(remembered, isOfThisProcess)) {
+            case ACKNOWLEDGED -> {
                 acknowledgedBy.add(memberId);
-                checkComplete(nowNs);
+                checkComplete();
             }
-            return;
+            case EARLIER -> {
+                if (!isOfThisProcess) {
+                    acknowledgedBy.remove(memberId);
+                }
+            }
+            case DISK_ROLLED_BACK -> onRollback(memberId, remembered, handshake.term(), nowNs);
+            case PROCESS_ROLLED_BACK ->
+                throw new RollbackDetectedException("rollback of the running process detected (a restored VM?): member "
+                        + peers.describe(memberId) + " has seen incarnation " + remembered
+                        + ", and this process has " + metadata.incarnation());
         }
-        acknowledgedBy.remove(memberId);
-        if (knownIncarnation >= metadata.incarnation()) {
-            onRollback(memberId, knownIncarnation, term);
+        if (handshake.asks() == 0) { // before it has heard from this member, a peer may withhold what it remembers
+            answeredBy.add(memberId);
         }
-        if (unacknowledgedSinceNs == NEVER || withholdsIncarnation()) {
+        warnIfUnheard(memberId, handshake, nowNs);
+    }
+
+    /** A member that its peers neither answer nor acknowledge is unreachable, or has a duplicate. */
+    private void warnIfUnheard(long memberId, IntroductionDecoder handshake, long nowNs) {
+        if (!acknowledgedBy.isEmpty() || (incarnation().own() == 0 && !answeredBy.isEmpty())) {
+            unacknowledgedSinceNs = NEVER;
+        } else if (unacknowledgedSinceNs == NEVER) {
             unacknowledgedSinceNs = nowNs;
-        }
-        boolean isRefusedByAll = knownBootId != 0 && acknowledgedBy.isEmpty();
-        if (isRefusedByAll && nowNs - unacknowledgedSinceNs >= UNACKNOWLEDGED_WARNING_NS) {
+        } else if (handshake.knownBootId() != 0 && nowNs - unacknowledgedSinceNs >= UNACKNOWLEDGED_WARNING_NS) {
             unacknowledgedSinceNs = nowNs;
             LOG.error(
                     "member {} does not acknowledge this member, {}; check for a second process with the"
@@ -397,7 +349,7 @@ public final class IncarnationHandshake {
         }
     }
 
-    private void onRollback(long memberId, long knownIncarnation, long peerTerm) {
+    private void onRollback(long memberId, long knownIncarnation, long peerTerm, long nowNs) {
         LOG.error(
                 "rollback detected: member {} has seen incarnation {} of this member, and the data"
                         + " directory has {}. It was restored or emptied, its disk is not mounted, or a second"
@@ -407,15 +359,12 @@ public final class IncarnationHandshake {
                 knownIncarnation,
                 metadata.incarnation());
         isComplete = false;
-        knowsLaterLeader = false;
         acknowledgedBy.clear();
-        long term = Math.max(peerTerm, raft.term()) + ABSTENTION_TERMS;
-        log.abstainThrough(term);
+        log.abstainThrough(Incarnation.abstentionTerm(raft.term(), peerTerm));
         origins.onRecognizedBy(memberId);
-        lostIncarnation = knownIncarnation;
-        if (withholdsIncarnation()) {
-            metadata.resetIncarnation();
-        }
-        replaceLostIncarnation();
+        metadata.resetIncarnation();
+        usedIncarnation = knownIncarnation;
+        stagedIncarnation = 0;
+        askForRise(nowNs);
     }
 }

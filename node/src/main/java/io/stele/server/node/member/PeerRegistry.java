@@ -2,11 +2,13 @@ package io.stele.server.node.member;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.consensus.MessageType;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.node.identity.Relation;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.PeerAddress;
@@ -48,9 +50,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final LongHashSet acknowledgedBy = new LongHashSet();
     private final LongHashSet refused = new LongHashSet();
     private final RequestedMoves requestedMoves = new RequestedMoves();
-
-    /** Empty members of an older release that came too late to take part. They get the origin once upgraded. */
-    private final LongHashSet awaitingUpgrade = new LongHashSet();
+    private final Long2ObjectHashMap<Relation> relations = new Long2ObjectHashMap<>();
 
     /** Removed members that stay connected for a while, so that they learn of their removal. */
     private final LongArrayList removed = new LongArrayList();
@@ -267,23 +267,18 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         versions.remove(memberId);
     }
 
-    /** The peer's history has another origin, so nothing that it has reported counts. */
-    void onRefused(long memberId) {
-        versions.remove(memberId);
-        acknowledgedBy.remove(memberId);
-    }
-
-    void onAdmitted(long memberId, boolean needsUpgrade) {
-        if (needsUpgrade) {
-            awaitingUpgrade.add(memberId);
-        } else {
-            awaitingUpgrade.remove(memberId);
+    /** Nothing that a refused peer has reported counts. */
+    void onRelation(long memberId, Relation relation) {
+        relations.put(memberId, relation);
+        if (!relation.isAdmitted()) {
+            versions.remove(memberId);
+            acknowledgedBy.remove(memberId);
         }
     }
 
     @Override
-    public boolean mayReplicateTo(long memberId) {
-        return versions.containsKey(memberId) && !awaitingUpgrade.contains(memberId);
+    public boolean maySend(long memberId, MessageType type) {
+        return versions.containsKey(memberId) && relations.get(memberId).maySend(type);
     }
 
     @Override
@@ -354,6 +349,6 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         link.removePeer(memberId);
         names.remove(memberId);
         versions.remove(memberId);
-        awaitingUpgrade.remove(memberId);
+        relations.remove(memberId);
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.server.node.member;
 
+import io.stele.consensus.MessageType;
 import io.stele.machine.FeatureLevel;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.StreamKind;
@@ -41,8 +42,8 @@ public interface Peers {
     /** Whether the member is one of those. */
     boolean isRefused(long memberId);
 
-    /** Whether the member may be sent entries and snapshots: it would not keep them under another origin. */
-    boolean mayReplicateTo(long memberId);
+    /** Whether the member's origin is known, and allows it to be sent this type of message. */
+    boolean maySend(long memberId, MessageType type);
 
     /** The member's last report; null if its current process has sent none, or is refused. */
     PeerVersion version(long memberId);

@@ -43,7 +43,7 @@ public final class MemberMetadata implements AutoCloseable {
 
     /** Does nothing if that is the origin already. */
     public void saveOrigin(ClusterOrigin origin) {
-        if (!origin.equals(origin())) {
+        if (!origin.equals(origin()) || !origin.equals(stagedOrigin())) {
             superblock.saveOrigin(origin);
         }
     }
@@ -52,8 +52,9 @@ public final class MemberMetadata implements AutoCloseable {
         superblock.noteOrigin(origin);
     }
 
-    public boolean hasStagedOrigin() {
-        return superblock.hasNotedOrigin();
+    /** The origin once the staged changes are saved. */
+    public ClusterOrigin stagedOrigin() {
+        return superblock.notedOrigin();
     }
 
     // Term, vote and vote floor
@@ -165,35 +166,14 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.incarnation();
     }
 
-    /** Takes an incarnation above one that was used: this member's last, or a later one that a peer remembers. */
-    public void beginIncarnationAfter(long usedIncarnation) {
-        assert usedIncarnation >= incarnation();
-        superblock.saveIncarnation(usedIncarnation + 1);
-    }
-
     /** After a disk rollback: makes peers recognise this directory as stale at each later start. */
     public void resetIncarnation() {
         assert hasUnboundedVoteFloor();
         superblock.resetIncarnation();
     }
 
-    /** Raises a new directory's incarnation into the range that may vote; false if it is there already. */
-    public boolean beginVotingIncarnation() {
-        if (incarnation() >= Superblock.FIRST_VOTING_INCARNATION) {
-            return false;
-        }
-        superblock.saveIncarnation(incarnation() + Superblock.FIRST_VOTING_INCARNATION);
-        return true;
-    }
-
-    /** The periodic rise. No message depends on it, so the node thread need not wait for the fsyncs. */
-    public void stageNextIncarnation() {
-        superblock.noteIncarnation(incarnation() + 1);
-    }
-
-    /** Stages the next incarnation that has the {@linkplain ClusterOrigin#isTagOf tag} of the origin. */
-    public void stageTaggedIncarnation() {
-        superblock.noteIncarnation(origin().taggedAfter(incarnation()));
+    public void stageIncarnation(long number) {
+        superblock.noteIncarnation(number);
     }
 
     /** The highest incarnation seen of a peer; 0 if none. */

@@ -1,5 +1,6 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.counters.SnapshotTransfers;
 import io.stele.server.node.log.ReplicatedLog;
@@ -83,7 +84,7 @@ public final class SnapshotSenders {
         if (earlier != null) {
             remove(earlier);
         }
-        if (!peers.mayReplicateTo(memberId)
+        if (!peers.maySend(memberId, MessageType.SNAPSHOT)
                 || peers.featureLevel(memberId) < state.machine().featureLevel()) {
             rest(memberId, nowNs);
             return;

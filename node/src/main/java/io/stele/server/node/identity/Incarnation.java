@@ -1,0 +1,71 @@
+package io.stele.server.node.identity;
+
+import io.stele.consensus.Message;
+import io.stele.storage.wal.Superblock;
+
+/**
+ * A process's incarnation number, by which peers recognize an old or emptied disk. The number rises only after peers
+ * have said which one they remember, so neither starts nor time alone let an old disk catch up.
+ *
+ * @param stored the number in the superblock
+ * @param used the highest number known to belong to an earlier process. At a start, that is the stored one.
+ */
+public record Incarnation(long stored, long used) {
+    /** Far more terms than can have passed unnoticed: with pre-vote, each one takes a real election. */
+    private static final long ABSTENTION_TERMS = 1 << 16;
+
+    /** What follows from the number that a peer remembers. */
+    public enum Finding {
+        /** The peer has saved this process's number. */
+        ACKNOWLEDGED,
+        /** The peer remembers nothing that this member has forgotten. */
+        EARLIER,
+        /** Another disk has served as this member. */
+        DISK_ROLLED_BACK,
+        /** This process has returned to an earlier state, as a restored VM does. */
+        PROCESS_ROLLED_BACK
+    }
+
+    /** The number that the process tells its peers; 0 until it has one of its own. */
+    public long own() {
+        return stored > used ? stored : 0;
+    }
+
+    /** {@code isOfThisProcess}: whether the peer remembers the number under this process's boot ID. */
+    public Finding compare(long remembered, boolean isOfThisProcess) {
+        if (remembered <= used || remembered < stored) {
+            return Finding.EARLIER;
+        }
+        if (!isOfThisProcess) {
+            return Finding.DISK_ROLLED_BACK;
+        }
+        return remembered == stored ? Finding.ACKNOWLEDGED : Finding.PROCESS_ROLLED_BACK;
+    }
+
+    /**
+     * Whether the number may rise. A rolled-back member waits until a leader was elected without it. Until then it has
+     * promised nothing, so its real disk, if that was only not mounted, may return as if nothing had happened.
+     *
+     * @param knowsLeader see {@link #showsLeader}
+     */
+    public static boolean mayRise(boolean hasQuorumAnswered, boolean knowsLeader, boolean hasUnboundedVoteFloor) {
+        return knowsLeader || (hasQuorumAnswered && !hasUnboundedVoteFloor);
+    }
+
+    /** Whether a message is from the member's leader, or shows that one was elected above the member's vote floor. */
+    public static boolean showsLeader(Message message, long term, long voteFloorTerm) {
+        return PeerAdmission.isFromLeader(message.type())
+                ? message.term() >= term
+                : PeerAdmission.asksForVote(message.type()) && voteFloorTerm != 0 && message.logTerm() > voteFloorTerm;
+    }
+
+    /** The number to rise to. Older releases take one below the voting range for that of a new directory. */
+    public long next() {
+        return Math.max(Math.max(stored, used), Superblock.FIRST_VOTING_INCARNATION) + 1;
+    }
+
+    /** The last term in which a rolled-back member may have voted, or acknowledged an entry. */
+    public static long abstentionTerm(long term, long peerTerm) {
+        return Math.max(term, peerTerm) + ABSTENTION_TERMS;
+    }
+}

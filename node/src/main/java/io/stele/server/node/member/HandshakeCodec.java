@@ -1,0 +1,98 @@
+package io.stele.server.node.member;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.server.node.identity.PeerOrigin;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.Superblock;
+import io.stele.transport.MalformedMessageException;
+import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.IntroductionEncoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/** Reads and writes the handshake, which the schema calls {@code Introduction}, in the forms of all releases. */
+final class HandshakeCodec {
+    private static final int BLOCK_LENGTH_MIN = IntroductionDecoder.appliedIndexEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_STATE = IntroductionDecoder.voterCountEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_VOTERS = IntroductionDecoder.offeredLevelEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_LEVELS = IntroductionDecoder.originIdEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_ORIGIN =
+            IntroductionDecoder.hasHistoryEncodingOffset() + IntroductionDecoder.hasHistoryEncodingLength();
+
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final IntroductionDecoder decoder = new IntroductionDecoder();
+    private final IntroductionEncoder encoder = new IntroductionEncoder();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
+    private final boolean knowsOrigins;
+
+    /** {@code knowsOrigins} is false only where the simulator runs this code as an older release. */
+    HandshakeCodec(boolean knowsOrigins) {
+        this.knowsOrigins = knowsOrigins;
+    }
+
+    /** Begins a handshake in {@link #buffer}. */
+    IntroductionEncoder write(long incarnation, long bootId, int diskLevel) {
+        encoder.wrapAndApplyHeader(buffer, 0, headerEncoder);
+        headerEncoder.blockLength(length() - MessageHeaderEncoder.ENCODED_LENGTH);
+        // Releases without origins log incarnation 0 as a rollback, unless the boot ID is 0 too.
+        boolean hidesBootId = incarnation == 0 && diskLevel < FeatureLevel.CLUSTER_ORIGIN;
+        return encoder.incarnation(incarnation).bootId(hidesBootId ? 0 : bootId).diskLevel(diskLevel);
+    }
+
+    DirectBuffer buffer() {
+        return buffer;
+    }
+
+    int length() {
+        return MessageHeaderEncoder.ENCODED_LENGTH
+                + (knowsOrigins ? IntroductionEncoder.BLOCK_LENGTH : BLOCK_LENGTH_WITH_LEVELS);
+    }
+
+    /** The methods below are about the handshake that was read last. */
+    IntroductionDecoder read(DirectBuffer source, int offset, int length) {
+        header.wrap(source, offset);
+        if (header.blockLength() < BLOCK_LENGTH_MIN
+                || header.blockLength() > length - MessageHeaderDecoder.ENCODED_LENGTH) {
+            throw new MalformedMessageException("a handshake message is truncated");
+        }
+        return decoder.wrap(
+                source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
+    }
+
+    boolean hasState() {
+        return header.blockLength() >= BLOCK_LENGTH_WITH_STATE;
+    }
+
+    boolean hasVoterCount() {
+        return header.blockLength() >= BLOCK_LENGTH_WITH_VOTERS;
+    }
+
+    int clusterLevel() {
+        return header.blockLength() < BLOCK_LENGTH_WITH_LEVELS ? FeatureLevel.BASE : decoder.clusterLevel();
+    }
+
+    PeerVersion version(long nowNs) {
+        return header.blockLength() < BLOCK_LENGTH_WITH_LEVELS
+                ? new PeerVersion("", FeatureLevel.BASE, FeatureLevel.BASE, nowNs)
+                : new PeerVersion(decoder.release(), decoder.offeredLevel(), decoder.diskLevel(), nowNs);
+    }
+
+    PeerOrigin origin() {
+        if (header.blockLength() < BLOCK_LENGTH_WITH_ORIGIN || !knowsOrigins) {
+            boolean isBlank = hasState()
+                    && decoder.appliedIndex() == 0
+                    && decoder.incarnation() < Superblock.FIRST_VOTING_INCARNATION;
+            return new PeerOrigin(ClusterOrigin.LEGACY, 0, isBlank, decoder.incarnation());
+        }
+        try {
+            ClusterOrigin origin =
+                    new ClusterOrigin(decoder.originId(), ClusterOrigin.Status.of(decoder.originStatus()));
+            return new PeerOrigin(origin, decoder.leads() == 1 ? decoder.term() : 0, decoder.hasHistory() == 0, 0);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.stele.server.node.member;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.machine.FeatureLevel;
+import io.stele.server.node.identity.Standing;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.storage.wal.ClusterOrigin;
+import java.util.function.BooleanSupplier;
+
+/** Reads a running member's standing from the owners of its state. */
+final class LiveStanding implements Standing {
+    private final MemberMetadata metadata;
+    private final ReplicatedLog log;
+    private final RaftStatus raft;
+    private final PeerRegistry peers;
+    private final AddressChange address;
+    private final BooleanSupplier isAcknowledged;
+
+    LiveStanding(
+            MemberMetadata metadata,
+            ReplicatedLog log,
+            PeerRegistry peers,
+            AddressChange address,
+            BooleanSupplier isAcknowledged) {
+        this.metadata = metadata;
+        this.log = log;
+        raft = log.status();
+        this.peers = peers;
+        this.address = address;
+        this.isAcknowledged = isAcknowledged;
+    }
+
+    @Override
+    public ClusterOrigin origin() {
+        return metadata.origin();
+    }
+
+    @Override
+    public ClusterOrigin nextOrigin() {
+        return metadata.stagedOrigin();
+    }
+
+    @Override
+    public long term() {
+        return raft.term();
+    }
+
+    @Override
+    public long durableTerm() {
+        return metadata.term();
+    }
+
+    @Override
+    public long firstIndex() {
+        return log.reader().firstIndex();
+    }
+
+    @Override
+    public long lastIndex() {
+        return raft.lastIndex();
+    }
+
+    @Override
+    public long lastTerm() {
+        return log.lastTerm();
+    }
+
+    @Override
+    public long commitIndex() {
+        return raft.commitIndex();
+    }
+
+    @Override
+    public long commitTerm() {
+        return log.commitTerm();
+    }
+
+    /** Damage before the member's first term cannot have cost it any. */
+    @Override
+    public boolean hasLostEntries() {
+        return (metadata.isFenced() && raft.term() > 0) || metadata.hasVoteFloor();
+    }
+
+    @Override
+    public boolean allowsOlderReleases() {
+        return metadata.featureLevel() < FeatureLevel.CLUSTER_ORIGIN;
+    }
+
+    @Override
+    public boolean isAcknowledged() {
+        return isAcknowledged.getAsBoolean();
+    }
+
+    @Override
+    public boolean isUnlisted() {
+        return address.isUnlisted();
+    }
+
+    @Override
+    public boolean hasLeft(long peerId) {
+        return peers.isInRemovalGrace(peerId) && peerId != raft.leaderId();
+    }
+}
