@@ -118,6 +118,7 @@ run move-leader 'Leadership transferred'
 run 'stelectl compaction' 'compacted revision'
 
 page docs/recovery.md
+omit '^stele continue' 'needs old disks on most members; the script "survivors" runs it'
 interrupt
 run 'stele check' 'no damage found'
 run 'mv /var/lib/stele/data'
