@@ -119,6 +119,7 @@
         <executions>
           <execution>
             <id>empty-jar</id>
+            <phase>prepare-package</phase><!-- before moditect, whatever order a profile gives the plugins -->
             <goals>
               <goal>jar</goal>
             </goals>
