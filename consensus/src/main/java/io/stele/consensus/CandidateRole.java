@@ -20,8 +20,7 @@ final class CandidateRole {
     /** The term of this member's undecided candidacy, or 0. */
     private long candidacyTerm;
 
-    private long preVoteBeganTicks;
-    private long preVoteSentTicks = Long.MAX_VALUE;
+    private long votesRequestedTicks;
     private boolean byTransfer;
 
     CandidateRole(RaftState raft) {
@@ -33,7 +32,6 @@ final class CandidateRole {
         byTransfer = transfers;
         if (raft.role() == Role.PRE_CANDIDATE) {
             preVotes.clear();
-            preVoteBeganTicks = raft.ticks();
             requestVotes();
             countPreVote(raft.memberId(), true);
         } else {
@@ -43,25 +41,27 @@ final class CandidateRole {
         }
     }
 
+    /** How long ago the vote requests left. For a winner, that is at least a round trip to a quorum. */
+    int ticksSinceVoteRequests() {
+        return (int) Math.min(raft.ticks() - votesRequestedTicks, Limits.ELECTION_TICKS_MAX);
+    }
+
     /** Stops counting votes: they were cast for a log that this member no longer has. */
     void withdraw() {
         candidacyTerm = 0;
     }
 
-    /** A pre-vote request also goes to voters that have replied: it keeps them from campaigning meanwhile. */
+    /** Asks the voters that have not replied. */
     void requestVotes() {
         boolean preVote = raft.role() == Role.PRE_CANDIDATE;
         MessageType type = preVote ? MessageType.PRE_VOTE : MessageType.VOTE;
         long term = preVote ? raft.term() + 1 : raft.term();
         boolean hasLowPriority = preVote && raft.electionPriority() == ElectionPriority.LOW;
 
-        if (preVote) {
-            preVoteSentTicks = raft.ticks();
-        }
         for (long memberId : raft.membership().memberIds()) {
             if (memberId != raft.memberId()
                     && raft.membership().isVoter(memberId)
-                    && (preVote || !votes.has(memberId))) {
+                    && !(preVote ? preVotes : votes).has(memberId)) {
                 raft.sendElection(type, memberId, term)
                         .log(raft.log().lastIndex(), raft.log().lastTerm())
                         .lowPriority(hasLowPriority)
@@ -72,32 +72,16 @@ final class CandidateRole {
 
     /** Counts this member's own vote, which is now durable. */
     void onOwnVoteDurable() {
+        votesRequestedTicks = raft.ticks();
         countVote(raft.memberId(), true);
     }
 
     void onReply(Message message) {
         if (message.type() == MessageType.VOTE_REPLY) {
             countVote(message.from(), !message.refused());
-            return;
-        }
-        if (raft.leaderId() == 0) {
-            timeReply();
-        }
-        if (raft.role() == Role.PRE_CANDIDATE && (message.refused() || message.term() > raft.term())) {
+        } else if (raft.role() == Role.PRE_CANDIDATE && (message.refused() || message.term() > raft.term())) {
             countPreVote(message.from(), !message.refused());
         }
-    }
-
-    /**
-     * A reply does not say which request it answers, so the round trip is at least the time since the last one. If
-     * replies are late for a round that has ended, the next round lasts as long as this one would have had to.
-     */
-    private void timeReply() {
-        long ticks = raft.ticks() - preVoteSentTicks - 1;
-        if (ticks > raft.config().electionTicks() / 2 && raft.role() != Role.PRE_CANDIDATE) {
-            ticks = raft.ticks() - preVoteBeganTicks;
-        }
-        raft.timer().roundTripTicks(Math.max(raft.timer().roundTripTicks(), ticks));
     }
 
     private void countPreVote(long memberId, boolean grants) {
@@ -123,7 +107,6 @@ final class CandidateRole {
         } else if (result == VoteResult.LOST) {
             withdraw();
             raft.becomeFollower(raft.term(), 0);
-            raft.timer().onElectionLost();
         }
     }
 }

@@ -1,150 +1,111 @@
 package io.stele.consensus;
 
+import org.agrona.collections.LongArrayList;
+
 /**
- * Decides when a member campaigns. The configured timeout is the least that it waits; the rest is measured.
+ * Decides when a member campaigns. With {@code drawn} between one and two configured timeouts, the member waits
  *
  * <pre>
- *   always          1 to 2 configured timeouts, drawn at random
- *   with a leader   + 1 round trip, in which a lost packet is sent again
- *   after a defeat  + 1 round trip, in which the winner learns that it leads
- *   in a pre-vote   + 1 round trip, during which it repeats its requests
- *   after a vote    + 1 round trip, + 1.5 times what saving the vote took, because other voters have to save theirs,
- *                   + 1 configured timeout after one election without a winner, and 3 after more
+ *   for a leader       drawn + round trip
+ *   for an election    drawn + 2 * pace, doubled for each earlier term that it has voted in since it knew a leader
  * </pre>
  *
- * <p>The timer stands still while the term and vote are being saved. Failed pre-votes do not lengthen it, so a cluster
- * that was without a quorum for long elects as quickly as any other.
- *
- * <p>A member waits for the saves of others only while one of them reports that it is saving. Otherwise the voter that
- * it waits for has stopped or is cut off.
+ * <p>The pace is what one step of an election takes: a round trip and a save of the term and vote. The timer stands
+ * still during this member's own save. Failed pre-votes begin no term, so a cluster that was without a quorum for long
+ * elects as quickly as any other.
  */
 final class ElectionTimer {
-    private static final int DOUBLINGS_MAX = 2;
+    private static final int DOUBLINGS_MAX = 4;
 
-    /** In configured timeouts. Replies that were held up make the round trip seem longer than it is. */
-    private static final int ROUND_TRIP_MAX = 32;
+    /** In configured timeouts. A disk or a network that hung says nothing about the next election. */
+    private static final long PACE_MAX = 32;
 
-    /** The same bound while the member only waits, where too high an estimate would delay a failover. */
-    private static final int IDLE_ROUND_TRIP_MAX = 2;
-
-    /** In configured timeouts. A save during which the disk hung says nothing about a rival's. */
-    private static final long SAVE_MAX = 32;
-
-    /** A saving voter reports once in a configured timeout. This many reports in a row may be lost. */
-    private static final long LOST_REPORTS_MAX = 4;
+    /** In configured timeouts. Replies that were held up must not delay a failover for long. */
+    private static final long ROUND_TRIP_MAX = 2;
 
     /** What the member waits for. */
     private enum Wait {
-        NOTHING,
-        HEARTBEAT,
-        HEARTBEAT_OF_STOPPED_LEADER,
-        PRE_VOTES,
-        OUTCOME
+        LEADER,
+        STOPPED_LEADER,
+        /** The vote request of a member whose pre-vote it has granted. */
+        RIVAL,
+        /** The winner of the election that it has voted in. */
+        WINNER
     }
 
     private final RaftConfig config;
     private final Jitter jitter;
+    private final LongArrayList yieldedTo = new LongArrayList();
+    private Wait wait = Wait.LEADER;
     private int elapsed;
     private int drawn;
-    private long deferredUntil;
-    private long awaitedRivalId;
-    private int awaitedSince;
-    private int saveReportedAt;
     private int roundTripTicks;
-    private int saveTicks;
-
-    /** The longest save since this member last knew a leader. */
-    private int longestSaveTicks;
-
+    private long paceTicks;
     private int votesWithoutLeader;
-    private Wait wait;
 
     ElectionTimer(RaftConfig config, Jitter jitter) {
         this.config = config;
         this.jitter = jitter;
+        paceTicks = ROUND_TRIP_MAX * config.electionTicks(); // nothing is measured yet
         reset();
     }
 
-    /** Starts again with a new random timeout. */
+    /** Starts the current wait again, with a new random timeout. */
     void reset() {
-        restart(Wait.NOTHING);
+        restart(wait == Wait.STOPPED_LEADER ? Wait.LEADER : wait);
         drawn = config.electionTicks() + jitter.below(config.electionTicks());
     }
 
     private void restart(Wait next) {
-        elapsed = 0;
-        deferredUntil = 0;
-        awaitedRivalId = 0;
-        saveReportedAt = 0;
-        saveTicks = 0;
         wait = next;
+        elapsed = 0;
     }
 
     void tick(boolean isSaving) {
         if (isSaving) {
-            saveTicks = Math.min(saveTicks + 1, Limits.ELECTION_TICKS_MAX);
-            longestSaveTicks = Math.max(longestSaveTicks, saveTicks);
+            paceTicks++;
         } else if (elapsed < Integer.MAX_VALUE) {
             elapsed++;
         }
     }
 
-    /** This member has heard from the leader, or has become it. */
-    void onLeader() {
-        restart(Wait.HEARTBEAT);
+    /** This member has heard from the leader, or has become it. Until it times a save, it expects two fsyncs. */
+    void onLeader(long syncTicks) {
+        restart(Wait.LEADER);
+        paceTicks = roundTripTicks + 2 * Math.max(0, syncTicks);
         votesWithoutLeader = 0;
-        longestSaveTicks = 0;
+        yieldedTo.clear();
     }
 
     /** The leader's process appears to have exited, so a single missed heartbeat starts an election. */
     void onLeaderStopped() {
-        wait = Wait.HEARTBEAT_OF_STOPPED_LEADER;
+        wait = Wait.STOPPED_LEADER;
     }
 
     void onPreVote() {
-        restart(Wait.PRE_VOTES);
+        restart(Wait.LEADER);
     }
 
-    /** This member has cast its vote of the term, for itself or another. */
+    /** This member has cast its vote of the term, for itself or another, and begins to save it. */
     void onVote() {
-        restart(Wait.OUTCOME);
+        restart(Wait.WINNER);
+        paceTicks = roundTripTicks;
         votesWithoutLeader = Math.min(votesWithoutLeader + 1, DOUBLINGS_MAX + 1);
+        yieldedTo.clear();
     }
 
-    /** The votes that this candidate did not get may have elected another, whose heartbeat is a round trip away. */
-    void onElectionLost() {
-        restart(Wait.HEARTBEAT);
-    }
-
-    /** Ends the longer wait after a vote. */
-    void stopAwaitingOutcome() {
-        if (awaitsOutcome()) {
-            wait = Wait.NOTHING;
+    /** Lets each rival go first once between two votes. A rival that cannot win must not block this member. */
+    boolean tryYield(long rivalId) {
+        if (yieldedTo.containsLong(rivalId)) {
+            return false;
         }
-    }
-
-    /**
-     * Delays the campaign after granting a pre-vote. The rival asks for no votes until it has saved its own, and a
-     * campaign meanwhile would split them. Only the first rival gets that time, so that rivals cannot block campaigns.
-     */
-    void defer(long rivalId) {
-        if (deferredUntil == 0) {
-            awaitedRivalId = rivalId;
-            awaitedSince = elapsed;
-            saveReportedAt = elapsed;
-        } else if (rivalId == awaitedRivalId && elapsed - awaitedSince > baseTicks()) {
-            awaitedRivalId = 0; // it still asks, so it is not saving
-        }
-        deferredUntil = (long) elapsed + config.electionTicks() / 2;
-    }
-
-    /** Another voter is still saving its term or vote. */
-    void onSaveReport() {
-        saveReportedAt = elapsed;
+        yieldedTo.addLong(rivalId);
+        restart(Wait.RIVAL);
+        return true;
     }
 
     void roundTripTicks(long ticks) {
-        roundTripTicks = (int) Math.min(ticks, (long) ROUND_TRIP_MAX * config.electionTicks());
+        roundTripTicks = (int) Math.min(ticks, PACE_MAX * config.electionTicks());
     }
 
     int roundTripTicks() {
@@ -161,48 +122,32 @@ final class ElectionTimer {
     }
 
     boolean isDue() {
-        return elapsed >= Math.max(deferredUntil, timeoutTicks()) && !awaitsSave();
+        return elapsed >= timeoutTicks(drawn);
     }
 
-    /** This member's own saves bound the wait, because a voter whose disk hangs reports for ever. */
-    private boolean awaitsSave() {
-        long electionTicks = config.electionTicks();
-        if (elapsed - saveReportedAt >= LOST_REPORTS_MAX * electionTicks + drawn + roundTripTicks) {
-            return false;
-        }
-        // The pre-vote travels to the rival, the rival saves its vote, and its request travels back.
-        long rivalTicks = Math.min(longestSaveTicks, SAVE_MAX * electionTicks) + replyTicks() + electionTicks / 2;
-        return (awaitsOutcome() && elapsed < timeoutTicks() + saveTicks * 3L / 2)
-                || (awaitedRivalId != 0 && elapsed - awaitedSince < rivalTicks);
-    }
-
-    private long timeoutTicks() {
-        long timeout = (long) drawn + replyTicks();
+    private long timeoutTicks(long base) {
+        long pace = Math.min(paceTicks, PACE_MAX * config.electionTicks());
         return switch (wait) {
-            case NOTHING -> drawn;
-            case HEARTBEAT, PRE_VOTES -> timeout;
-            case HEARTBEAT_OF_STOPPED_LEADER -> config.heartbeatTicks() + 1L;
-            case OUTCOME -> timeout + ((1L << (votesWithoutLeader - 1)) - 1) * config.electionTicks();
+            case LEADER -> base + Math.min(roundTripTicks, ROUND_TRIP_MAX * config.electionTicks());
+            case STOPPED_LEADER -> config.heartbeatTicks() + 1L;
+            case RIVAL, WINNER -> (base + 2 * pace) << Math.max(0, votesWithoutLeader - 1);
         };
     }
 
     boolean hasRecentContact() {
-        return wait != Wait.HEARTBEAT_OF_STOPPED_LEADER && elapsed < config.electionTicks();
+        return wait != Wait.STOPPED_LEADER && elapsed < config.electionTicks();
     }
 
-    /** Whether the answer to this member's campaign or vote may still be on its way. */
-    boolean isFresh() {
-        return elapsed <= config.electionTicks() / 2 + replyTicks();
+    /** A pre-candidate repeats its requests and insists on the tie-break for this long. The rest is its rivals' turn. */
+    boolean isInFirstHalf() {
+        return elapsed < timeoutTicks(drawn) / 2;
     }
 
-    /** Whether this member has voted, and has neither seen a leader nor campaigned since. */
-    boolean awaitsOutcome() {
-        return wait == Wait.OUTCOME;
-    }
-
-    private int replyTicks() {
-        return wait == Wait.PRE_VOTES
-                ? roundTripTicks
-                : Math.min(roundTripTicks, IDLE_ROUND_TRIP_MAX * config.electionTicks());
+    /**
+     * Whether this member has voted in an election that may still succeed: for the shortest timeout, as after a
+     * heartbeat. The candidate that got its vote has had its turn, and must wait for the whole timeout.
+     */
+    boolean awaitsWinner(boolean isAskedByOwnCandidate) {
+        return wait == Wait.WINNER && elapsed < timeoutTicks(isAskedByOwnCandidate ? drawn : config.electionTicks());
     }
 }

@@ -21,7 +21,6 @@ final class FollowerRole {
     private long matched; // the last index known to match the log of this term's leader
     private long acked;
     private boolean wantsAck;
-    private long savingTicks;
 
     FollowerRole(RaftState raft) {
         this.raft = raft;
@@ -52,16 +51,11 @@ final class FollowerRole {
     void tick() {
         boolean isSaving = !raft.outbox().isHardStateDurable();
         timer.tick(isSaving);
-        savingTicks = isSaving ? savingTicks + 1 : 0;
         if (isSaving) {
-            if (savingTicks % config.electionTicks() == 0 && raft.leaderId() == 0) {
-                raft.outbox().reportSave();
-            }
             return;
         }
         reads.repeatIfBegunBy(raft.ticks() - timer.baseTicks());
-        // Each pre-vote that a member grants defers its own campaign, so those requests must pause.
-        boolean repeats = raft.role() == Role.CANDIDATE || (raft.role() == Role.PRE_CANDIDATE && timer.isFresh());
+        boolean repeats = raft.role() == Role.CANDIDATE || (raft.role() == Role.PRE_CANDIDATE && timer.isInFirstHalf());
         if (timer.isDue() && raft.mayCampaign()) {
             raft.campaign(false);
         } else if (repeats && timer.elapsed() % config.heartbeatTicks() == 0) {
@@ -72,7 +66,7 @@ final class FollowerRole {
     // Messages from the leader
 
     void onAppend(Message message) {
-        timer.onLeader();
+        timer.onLeader(raft.syncTicks());
         long previous = message.logIndex();
         if (raft.membership().isEmpty()) {
             raft.send(MessageType.APPEND_REPLY, message.from())
@@ -142,8 +136,8 @@ final class FollowerRole {
     }
 
     void onHeartbeat(Message message) {
-        timer.onLeader();
         timer.roundTripTicks(message.roundTripTicks());
+        timer.onLeader(raft.syncTicks());
         raft.commitTo(Math.min(message.commit(), matched));
         raft.send(MessageType.HEARTBEAT_REPLY, message.from())
                 .syncTicks(raft.syncTicks())

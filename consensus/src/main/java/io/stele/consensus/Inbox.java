@@ -11,10 +11,6 @@ final class Inbox {
     }
 
     void step(Message message) {
-        if (message.saving()) {
-            raft.timer().onSaveReport();
-            return;
-        }
         if (!termRules.admit(message)) {
             return;
         }

@@ -65,7 +65,7 @@ final class LeaderRole {
         round = 0;
         confirmedRound = 0;
         heartbeatElapsed = 0;
-        checkElapsed = 0;
+        checkElapsed = -raft.candidate().ticksSinceVoteRequests(); // no heartbeat has measured the round trip yet
         transfer.end();
         firstOwnIndex = append(Entry.NOOP, null, 0, 0);
         onOwnDurable();

@@ -4,7 +4,7 @@ import io.stele.consensus.log.RaftLog;
 
 /**
  * Collects what the core has for the node, and hands it out as one {@link Ready} at a time. Messages stay here until
- * the term and vote are durable. Only a save report, which tells neither, leaves meanwhile.
+ * the term and vote are durable.
  */
 final class Outbox {
     /** Messages that wait for a disk that may hang. Later ones are lost, as Raft allows. */
@@ -25,7 +25,6 @@ final class Outbox {
     private Role reportedRole;
     private long reportedTerm;
     private long reportedLeaderId;
-    private boolean isSaveReportDue;
 
     Outbox(RaftState raft, MembershipTracker membership) {
         this.raft = raft;
@@ -40,11 +39,6 @@ final class Outbox {
 
     Message nextMessage() {
         return messages.count() >= HELD_MAX && !isHardStateDurable() ? lost : messages.next();
-    }
-
-    /** Tells the other voters that this member is still saving, see {@link Message#saving()}. */
-    void reportSave() {
-        isSaveReportDue = true;
     }
 
     void confirmRead(long requestId, long reader, long readIndex) {
@@ -70,7 +64,6 @@ final class Outbox {
 
     boolean hasWork() {
         return hardStateChanged()
-                || isSaveReportDue
                 || log.hasUnstable()
                 || (messages.count() > 0 && isHardStateDurable())
                 || log.applicable(config.applyingEntriesMax()) > log.applying()
@@ -96,10 +89,7 @@ final class Outbox {
             MessageList filled = messages;
             messages = ready.messages;
             ready.messages = filled;
-        } else if (isSaveReportDue) {
-            addSaveReports();
         }
-        isSaveReportDue = false;
         ready.committedFrom = log.applying() + 1;
         ready.committedTo = Math.max(log.applying(), log.applicable(config.applyingEntriesMax()));
         log.markApplyingTo(ready.committedTo);
@@ -112,18 +102,6 @@ final class Outbox {
             raft.trace().onSend(ready.messages.get(i));
         }
         return ready;
-    }
-
-    private void addSaveReports() {
-        for (long memberId : raft.membership().memberIds()) {
-            if (memberId != config.memberId() && raft.membership().isVoter(memberId)) {
-                ready.messages
-                        .next()
-                        .reset(MessageType.PRE_VOTE_REPLY, config.memberId(), memberId, 1)
-                        .saving(true)
-                        .refused(true);
-            }
-        }
     }
 
     /** The batch is done. */

@@ -194,7 +194,7 @@ final class RaftState {
     void becomeLeader() {
         assert outbox.isHardStateDurable() && vote == config.memberId() : "leads before its vote is durable";
         become(Role.LEADER, config.memberId());
-        timer().onLeader();
+        timer().onLeader(syncTicks);
         leader.begin();
         if (term == transferTerm && predecessorId != 0 && !membership().contains(predecessorId)) {
             // A removed leader gets no appends. This tells it where to forward the writes that it still holds.

@@ -8,7 +8,7 @@ import org.agrona.collections.LongArrayList;
  *
  * <ol>
  *   <li>{@link #hardStateChanged()}: save {@link #term()} and {@link #vote()} in the background, and report with
- *       {@code onHardStateDurable}; the only messages before that are save reports. A snapshot or an entry must not
+ *       {@code onHardStateDurable}; no message leaves before that. A snapshot or an entry must not
  *       be written before its own term is durable.
  *   <li>{@link #snapshotIndex()} above 0: install the snapshot that was announced by {@code installSnapshot}, durably;
  *       the log restarts after it.

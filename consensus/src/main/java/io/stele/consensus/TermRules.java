@@ -6,7 +6,7 @@ package io.stele.consensus;
  *
  * <p>Members that campaign simultaneously would grant each other pre-votes, enter the next term together and split the
  * vote. A tie-break lets one go first: normal before low election priority, then the more up-to-date log, then the
- * higher ID. The others delay their campaigns. This affects only pre-votes, which are not binding.
+ * higher ID. The others yield to it. This affects only pre-votes, which are not binding.
  */
 final class TermRules {
     private final RaftState raft;
@@ -79,8 +79,10 @@ final class TermRules {
 
     void replyToVote(Message message) {
         boolean preVote = message.type() == MessageType.PRE_VOTE;
-        if (preVote && isBusyWithElection(message)) {
-            return;
+        if (preVote
+                && (timer.awaitsWinner(raft.vote() == message.from())
+                        || !raft.outbox().isHardStateDurable())) {
+            return; // a new term would undo the election
         }
         boolean free = raft.vote() == message.from()
                 || (raft.vote() == 0 && raft.leaderId() == 0)
@@ -90,37 +92,26 @@ final class TermRules {
                 && message.logIndex() >= raft.log().committed()
                 && raft.log().isUpToDate(message.logIndex(), message.logTerm())
                 && raft.voteFloor().isSatisfiedBy(message.logIndex(), message.logTerm());
-        if (grants && preVote && winsTieBreak(message)) {
-            if (raft.role() == Role.FOLLOWER) {
-                raft.campaign(false);
-            }
-            return; // no reply: the rival retries, and goes next if this campaign fails
+        boolean goesFirst = grants && preVote && winsTieBreak(message);
+        if (goesFirst && raft.role() == Role.FOLLOWER) {
+            raft.campaign(false);
+        }
+        if (goesFirst && timer.isInFirstHalf()) {
+            return; // the rival repeats its request, and gets the pre-vote if this campaign does not succeed soon
         }
         MessageType reply = preVote ? MessageType.PRE_VOTE_REPLY : MessageType.VOTE_REPLY;
         // A grant carries the requested term. A refusal carries this member's, so that a lagging pre-candidate learns
         // it.
         raft.sendElection(reply, message.from(), grants ? message.term() : raft.term())
                 .refused(!grants);
-        if (grants) {
-            abandonPreVote();
-        }
-        if (grants && preVote) {
-            timer.defer(message.from());
-        } else if (grants) {
+        if (grants && !preVote) {
+            if (raft.role() == Role.PRE_CANDIDATE) {
+                awaitRival();
+            }
             raft.voteFor(message.from());
-        } else if (preVote && free) {
-            timer.stopAwaitingOutcome(); // the rival has given up on this term, and its log is too short to win
+        } else if (grants && !goesFirst && !hasRecentLeaderContact() && timer.tryYield(message.from())) {
+            awaitRival();
         }
-    }
-
-    /**
-     * Whether to ignore a pre-vote because a new term would undo an election that may still succeed. A candidate that
-     * has not won with this member's vote is ignored until this member has campaigned: releases up to 0.5.0 drop late
-     * votes, and on slow disks would fail again and again.
-     */
-    private boolean isBusyWithElection(Message rival) {
-        boolean hasFailed = raft.vote() == rival.from() && hasEqualLog(rival) && raft.mayCampaign();
-        return !raft.outbox().isHardStateDurable() || (timer.awaitsOutcome() && (timer.isFresh() || hasFailed));
     }
 
     private boolean hasEqualLog(Message rival) {
@@ -131,8 +122,8 @@ final class TermRules {
     /** Whether this member wins the tie-break against a pre-candidate whose log is at least as up to date. */
     private boolean winsTieBreak(Message rival) {
         boolean campaigns = raft.role() == Role.PRE_CANDIDATE;
-        if (!raft.mayCampaign() || (campaigns ? !timer.isFresh() : raft.role() != Role.FOLLOWER)) {
-            return false; // a stale campaign must not block others
+        if (!raft.mayCampaign() || (!campaigns && raft.role() != Role.FOLLOWER)) {
+            return false;
         }
         if (rival.term() > raft.term() + 1) {
             return false; // the rival's term is ahead
@@ -146,8 +137,9 @@ final class TermRules {
         return campaigns && raft.memberId() > rival.from();
     }
 
-    private void abandonPreVote() {
-        if (raft.role() == Role.PRE_CANDIDATE) {
+    /** Gives up this member's own campaign, and a leader that has fallen silent. */
+    private void awaitRival() {
+        if (raft.role() != Role.FOLLOWER || raft.leaderId() != 0) {
             raft.becomeFollower(raft.term(), 0);
         }
     }

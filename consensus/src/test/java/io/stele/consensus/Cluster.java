@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 /** A single-threaded cluster and its network, checked at every step. An isolated member sends and receives nothing. */
 final class Cluster {
     private static final int ROUNDS_MAX = 10_000;
+    private static final Consumer<String> SILENT = line -> {};
 
     private final Map<Long, TestMember> members = new TreeMap<>();
     private final Checker checker = new Checker(members);
@@ -21,7 +22,7 @@ final class Cluster {
     private final TreeSet<Long> cutOff = new TreeSet<>();
     private final LongFunction<RaftConfig> configs;
     private Predicate<Packet> filter = packet -> true;
-    private Consumer<String> transcript = line -> {};
+    private Consumer<String> transcript = SILENT;
     private long lastReadId;
 
     Cluster(LongFunction<RaftConfig> configs) {
@@ -118,7 +119,9 @@ final class Cluster {
             to.receive(packet.snapshot());
             reportSnapshot(packet, true);
         } else {
-            transcript.accept(packet.describe());
+            if (!transcript.equals(SILENT)) { // describing each packet would take most of a timed test
+                transcript.accept(packet.describe());
+            }
             to.raft().step(packet.message());
         }
         checker.checkMember(to);
@@ -126,7 +129,9 @@ final class Cluster {
 
     /** Drops a packet. The sender learns of the loss only if it was a snapshot. */
     void lose(Packet packet) {
-        transcript.accept("lost: " + packet.describe());
+        if (!transcript.equals(SILENT)) {
+            transcript.accept("lost: " + packet.describe());
+        }
         if (packet.snapshot() != null) {
             reportSnapshot(packet, false);
         }

@@ -166,9 +166,14 @@ final class RaftPaperTest {
 
         @Test
         void shouldWaitLongerAfterElectionsWithoutAWinner() {
-            for (int timeouts : new int[] {1, 1, 2, 4, 4}) {
-                assertEquals(timeouts, ticksUntilNextTerm() / 10);
-            }
+            ticksUntilNextTerm();
+            int first = ticksUntilNextTerm();
+            int second = ticksUntilNextTerm();
+            assertTrue(first < second && second < ticksUntilNextTerm());
+
+            step(message(MessageType.HEARTBEAT, 2, raft.term()));
+            ticksUntilNextTerm();
+            assertTrue(ticksUntilNextTerm() < second, "a leader ends the back-off");
         }
 
         private int ticksUntilNextTerm() {

@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.TimedCluster.Pace;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,67 +41,6 @@ final class SlowElectionTest {
             timed.run(1500);
 
             assertTrue(leader.isLeader() && !leader.isTransferring(), "seed " + seed);
-        }
-    }
-
-    @Test
-    void shouldWaitForAVoterOnlyWhileItReportsItsSave() {
-        Cluster cluster = Cluster.ofVoters(3);
-        int timeout = cluster.configOf(1).electionTicks();
-        cluster.member(3).crash(0);
-        cluster.member(1).savesSlowly(true);
-        cluster.member(2).savesSlowly(true);
-        cluster.raft(1).campaign();
-        cluster.settle();
-        cluster.ticks(20 * timeout);
-        cluster.member(1).endSave();
-        cluster.settle();
-        List<String> ofVoter = new ArrayList<>();
-        cluster.filter(packet -> packet.from() != 2 || ofVoter.add(packet.describe()));
-
-        cluster.ticks(15 * timeout);
-        assertEquals(Collections.nCopies(15, "2->1 PRE_VOTE_REPLY term=1 refused saving"), ofVoter);
-        assertEquals(Role.CANDIDATE, cluster.raft(1).role());
-
-        cluster.member(2).crash(0);
-        cluster.ticks(6 * timeout);
-        assertEquals(Role.PRE_CANDIDATE, cluster.raft(1).role());
-    }
-
-    @Test
-    void shouldWaitARoundTripForTheWinnerAfterLosing() {
-        Cluster cluster = Cluster.ofVoters(3);
-        int timeout = cluster.configOf(1).electionTicks();
-        Raft loser = cluster.raft(1);
-        cluster.cutOff(1);
-        loser.campaign();
-        loser.step(new Message().reset(MessageType.PRE_VOTE_REPLY, 2, 1, 1));
-        cluster.settle();
-        loser.state().timer().roundTripTicks(2L * timeout);
-        loser.step(new Message().reset(MessageType.VOTE_REPLY, 2, 1, 1).refused(true));
-        loser.step(new Message().reset(MessageType.VOTE_REPLY, 3, 1, 1).refused(true));
-
-        cluster.ticks(3 * timeout - 1);
-        assertEquals(Role.FOLLOWER, loser.role());
-        cluster.ticks(timeout);
-        assertEquals(Role.PRE_CANDIDATE, loser.role());
-    }
-
-    /** Once the disks have recovered, the survivors do not wait for a dead member for as long as their saves took. */
-    @ParameterizedTest
-    @CsvSource({"3,3000", "5,3000", "3,20000", "5,20000"})
-    void shouldSoonElectWhenAMemberDiesInASlowElection(int voters, int syncMs) {
-        for (int seed = 0; seed < 5 * SEEDS; seed++) {
-            SplittableRandom random = new SplittableRandom(seed);
-            TimedCluster timed = new TimedCluster(voters, seed, new Pace(1_000, syncMs * 100, 0));
-            timed.slowDown(id -> syncMs * 1000L, id -> 0);
-            timed.run(random.nextInt(8 * syncMs));
-            timed.cluster().member(1 + random.nextInt(voters)).crash(0);
-            timed.recoverDisks();
-
-            long tookMs = timed.awaitLeader(10L * syncMs);
-
-            assertTrue(tookMs < 3500, "seed " + seed + " took " + tookMs + " ms");
         }
     }
 
