@@ -60,6 +60,10 @@ final class SegmentPool implements AutoCloseable {
         return ready.isEmpty() && !isOutOfSpace;
     }
 
+    boolean isOutOfSpace() {
+        return isOutOfSpace;
+    }
+
     /** Returns the next segment, which may be too small for the frame. If none is ready, creates one that fits it. */
     WalSegment acquire(int frameLength) {
         WalSegment segment = ready.poll();

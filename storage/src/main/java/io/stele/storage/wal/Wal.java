@@ -168,6 +168,11 @@ public final class Wal implements AutoCloseable {
         return (isAlmostFull || refusingGeneration == active.generation()) && pool.isPreparing();
     }
 
+    /** Any thread: whether the next segment could not be created, for lack of bytes, inodes or disk quota. */
+    public boolean isOutOfSpace() {
+        return pool.isOutOfSpace();
+    }
+
     /**
      * Whether an entry should be taken now, behind {@code unwrittenBytes} of records that will be appended first. If
      * not, {@link #append} would have to create a segment that waiting will bring.

@@ -46,6 +46,7 @@ public final class SpaceAgent implements Agent {
             node.wake();
         }
         workCount += wal.doWork();
+        space.walOutOfSpace(wal.isOutOfSpace());
         if (space.measure() || workCount > 0) {
             node.wake();
         }

@@ -24,6 +24,7 @@ public final class SpaceGuard {
     private final SpaceListener listener;
     private final Reclaimable reclaimable;
     private volatile boolean exhausted;
+    private volatile boolean isWalOutOfSpace;
     private volatile boolean isNearReserve;
     private volatile long freeBytes;
     private volatile long indexBytes;
@@ -58,8 +59,13 @@ public final class SpaceGuard {
         }
     }
 
+    /** A volume can report free bytes and still refuse a WAL segment. */
+    void walOutOfSpace(boolean value) {
+        isWalOutOfSpace = value;
+    }
+
     public boolean isExhausted() {
-        return exhausted || files.isDropped();
+        return exhausted || isWalOutOfSpace || files.isDropped();
     }
 
     /** Whether the disk is full, or within another reserve of that. */
