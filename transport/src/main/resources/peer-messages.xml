@@ -147,7 +147,7 @@
         <field name="commit" id="2" type="int64"/>
         <field name="round" id="3" type="int64"/>
         <field name="syncTicks" id="4" type="int64"/>
-        <field name="diskTicks" id="5" type="int64"/>
+        <field name="delayTicks" id="5" type="int64"/>
         <field name="leaderPriority" id="6" type="int64"/>
         <field name="lowPriority" id="7" type="int8"/>
         <field name="ineligible" id="8" type="int8"/>

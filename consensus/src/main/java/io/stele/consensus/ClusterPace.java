@@ -16,10 +16,13 @@ final class ClusterPace {
     private final ProgressTable.Measure syncTicks = this::syncTicks;
 
     private final ProgressTable.Measure roundTripTicks = this::roundTripTicks;
+    private final ProgressTable.Measure fullPeers = member -> WriteDelay.isOutOfSpace(member.delayTicks()) ? 1 : 0;
+    private final ProgressTable.Measure fullPeersAndSelf;
 
     ClusterPace(RaftState raft, ProgressTable progress) {
         this.raft = raft;
         this.progress = progress;
+        fullPeersAndSelf = member -> member.memberId() == raft.memberId() ? 1 : fullPeers.of(member);
     }
 
     /** The leader's own timeouts follow the round trip to the nearest quorum that answers. */
@@ -32,26 +35,37 @@ final class ClusterPace {
 
     /** See {@link Leadership#writeTicksUnder}. */
     long writeTicksUnder(Progress member) {
-        return Math.max(reported(member, member.diskTicks(), raft.diskTicks()), progress.leastOfQuorum(syncTicks));
+        long ticks = Math.max(0, raft.delayTicks());
+        if (member.memberId() != raft.memberId()) {
+            long lateTicks = member.silentTicks() - 2L * raft.config().heartbeatTicks();
+            ticks = Math.max(reported(member, member.delayTicks(), ticks % WriteDelay.NO_SPACE), lateTicks);
+        }
+        // If no leader could add data, a full one is as good as any. One that has to go still prefers space.
+        if (WriteDelay.isOutOfSpace(ticks)
+                && !isLeaving()
+                && !hasQuorumWithSpace(!WriteDelay.isOutOfSpace(raft.delayTicks()))) {
+            ticks -= WriteDelay.NO_SPACE;
+        }
+        return Math.max(ticks, Math.min(progress.leastOfQuorum(syncTicks), WriteDelay.NO_SPACE));
     }
 
-    /** See {@link RaftStatus#replyTimeoutTicks}. */
-    long replyTimeoutTicks(Progress member) {
-        return timeoutTicks(member, 0);
+    private boolean isLeaving() {
+        return raft.delayTicks() >= WriteDelay.UNBOUNDED || !raft.membership().isVoter(raft.memberId());
+    }
+
+    /** See {@link RaftStatus#hasQuorumWithSpace}. */
+    boolean hasQuorumWithSpace(boolean hasOwnSpace) {
+        return progress.leastOfQuorum(hasOwnSpace ? fullPeers : fullPeersAndSelf) == 0;
     }
 
     /**
-     * For one step of a leadership transfer, which also waits for the target's disk. Writes and lease expiry stop
-     * meanwhile, so an fsync of the target counts as one election timeout at most, unless the quorum is as slow.
+     * See {@link RaftStatus#replyTimeoutTicks}. Writes stop during a transfer, so an fsync of the member counts as one
+     * election timeout at most, unless the quorum is as slow.
      */
-    long transferTimeoutTicks(Progress target) {
-        return timeoutTicks(target, Math.min(target.syncTicks(), raft.config().electionTicks()));
-    }
-
-    private long timeoutTicks(Progress member, long syncTicksMin) {
+    long replyTimeoutTicks(Progress member) {
         long electionTicks = raft.config().electionTicks();
         long ofQuorum = progress.leastOfQuorum(syncTicks);
-        long sync = Math.max(syncTicksMin, ofQuorum == Long.MAX_VALUE ? 0 : ofQuorum);
+        long sync = Math.max(Math.min(member.syncTicks(), electionTicks), ofQuorum == Long.MAX_VALUE ? 0 : ofQuorum);
         long roundTrip = Math.max(member.roundTrip().ticks(), raft.timer().roundTripTicks());
         return electionTicks + 2 * roundTrip + SYNCS_PER_REPLY * Math.min(sync, SYNC_TIME_MAX * electionTicks);
     }
@@ -76,9 +90,7 @@ final class ClusterPace {
         return member.ackedRound() > 0 && member.silentTicks() <= raft.timer().baseTicks();
     }
 
-    /**
-     * Releases up to 0.5.0 report only whether they are healthy. One that is not counts as no faster than the leader.
-     */
+    /** A member that reports low priority but no times counts as no faster than the leader. */
     private static long reported(Progress member, long ticks, long leaderTicks) {
         return Math.max(0, ticks >= 0 || member.hasNormalPriority() ? ticks : leaderTicks);
     }

@@ -141,12 +141,12 @@ final class FollowerRole {
         raft.commitTo(Math.min(message.commit(), matched));
         raft.send(MessageType.HEARTBEAT_REPLY, message.from())
                 .syncTicks(raft.syncTicks())
-                .diskTicks(raft.diskTicks())
+                .delayTicks(raft.delayTicks())
                 .round(message.round())
                 .commit(log.committed())
                 .leaderPriority(config.leaderPriority())
-                .ineligible(raft.electionPriority() == ElectionPriority.INELIGIBLE)
-                .lowPriority(raft.electionPriority() != ElectionPriority.NORMAL || raft.hasVoteFloor());
+                .ineligible(!raft.isEligible())
+                .lowPriority(raft.electionPriority() != ElectionPriority.NORMAL || !raft.isEligible());
     }
 
     /** The log was replaced by a snapshot. Its entries are committed, so they match every leader's log. */

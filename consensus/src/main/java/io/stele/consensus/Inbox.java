@@ -35,7 +35,7 @@ final class Inbox {
             }
             case SNAPSHOT -> {} // rejected by Message.check; snapshots arrive through installSnapshot
             case CAMPAIGN_NOW -> {
-                if (raft.role() == Role.FOLLOWER && raft.mayCampaign()) {
+                if (raft.role() == Role.FOLLOWER && raft.maySucceed()) {
                     raft.succeed(message.from());
                 }
             }

@@ -5,7 +5,7 @@ import io.stele.consensus.log.RaftLog;
 import io.stele.consensus.progress.Progress;
 import io.stele.consensus.progress.ProgressTable;
 import io.stele.membership.MembershipChange;
-import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -31,6 +31,7 @@ final class LeaderRole {
     private final UncommittedWindow window;
     private final ReadQueue reads;
     private final UnsafeBuffer leaveJoint;
+    private LongSupplier successorOnRemoval = () -> 0;
     private long firstOwnIndex;
     private long round;
     private long confirmedRound;
@@ -249,7 +250,7 @@ final class LeaderRole {
         Progress member = progress.get(message.from());
         if (member != null) {
             replicator.onHeartbeatReply(member, message);
-            member.onDiskReport(message.syncTicks(), message.diskTicks());
+            member.onDelayReport(message.syncTicks(), message.delayTicks());
             if (member.roundTrip().onReply(message.round(), raft.ticks())) {
                 pace.onRoundTrip();
             }
@@ -306,23 +307,13 @@ final class LeaderRole {
         transfer.endUnless(raft.membership());
         if (!raft.membership().isVoter(config.memberId())) {
             // A removed leader leads without a vote until the transfer is done (§4.2.2 of the dissertation).
-            transferTo(successor(memberId -> true));
+            transferTo(successorOnRemoval.getAsLong());
         }
         onOwnDurable();
     }
 
-    /** See {@link Leadership#successor}. */
-    long successor(LongPredicate isReachable) {
-        Progress best = null;
-        for (int i = 0; i < progress.count(); i++) {
-            Progress member = progress.at(i);
-            if (maySucceed(member)
-                    && isReachable.test(member.memberId())
-                    && (best == null || isBetterSuccessor(member, best))) {
-                best = member;
-            }
-        }
-        return best == null ? 0 : best.memberId();
+    void successorOnRemoval(LongSupplier choice) {
+        successorOnRemoval = choice;
     }
 
     boolean maySucceed(Progress member) {
@@ -330,22 +321,6 @@ final class LeaderRole {
                 && member.isEligible()
                 && member.memberId() != config.memberId()
                 && member.silentTicks() <= config.electionTicks();
-    }
-
-    private boolean isBetterSuccessor(Progress member, Progress other) {
-        if (isKeepingUp(member) != isKeepingUp(other)) {
-            return isKeepingUp(member);
-        }
-        if (member.hasNormalPriority() != other.hasNormalPriority()) {
-            return member.hasNormalPriority();
-        }
-        return member.leaderPriority() != other.leaderPriority()
-                ? member.leaderPriority() > other.leaderPriority()
-                : member.match() > other.match();
-    }
-
-    private boolean isKeepingUp(Progress member) {
-        return member.state() == Progress.State.REPLICATE && member.silentTicks() <= 2 * config.heartbeatTicks();
     }
 
     private void leaveJointIfDue() {

@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /** The Raft operations that influence which member leads. */
 public interface Leadership extends RaftStatus {
@@ -8,26 +8,28 @@ public interface Leadership extends RaftStatus {
     void transferLeadership(long target);
 
     /**
-     * The voter to transfer leadership to; 0 if this member does not lead, or no other reachable voter has replied
-     * within an election timeout and would campaign. One that keeps up with the log is preferred, then one of normal
-     * election priority, then the highest leader priority, then the longest log.
+     * Sets what a leader calls when it learns of its own removal. That returns the voter to transfer leadership to, or
+     * 0 to step down, and may only read this member's state.
      */
-    long successor(LongPredicate isReachable);
+    void successorOnRemoval(LongSupplier choice);
 
     /**
-     * How long a write would wait for disks if this peer led: for its own, or for the fsyncs of the fastest quorum that
-     * answers. {@code Long.MAX_VALUE} if there is no such quorum, or this member does not lead.
+     * On the leader: the {@link WriteDelay} if this voter led, which is at least an fsync of the fastest quorum that
+     * answers. Unbounded for a peer that would not campaign, or has been silent for an election timeout.
      */
-    long writeTicksUnder(long peerId);
+    long writeTicksUnder(long memberId);
 
-    /** Sets what an fsync takes here, and the longest of a write's waits for the disk. Followers tell their leader. */
-    void diskDelay(long syncTicks, long diskTicks);
+    /** Sets what an fsync takes here, and this member's {@link WriteDelay}. Followers tell their leader. */
+    void writeDelay(long syncTicks, long delayTicks);
 
-    /** The leader priority of a peer that could be the {@link #successor} now; otherwise negative. */
+    /** The leader priority of a peer that could be the successor now; otherwise negative. */
     long leaderPriority(long peerId);
 
     /** Becomes a follower without a leadership transfer. */
     void stepDown();
+
+    /** Sets whether it is safe for this member to campaign. No election priority or transfer overrides that. */
+    void mayCampaign(boolean value);
 
     /** Sets the election priority. It does not end a current leadership. */
     void electionPriority(ElectionPriority value);

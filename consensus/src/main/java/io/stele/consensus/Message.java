@@ -16,7 +16,7 @@ import org.agrona.DirectBuffer;
  *   APPEND_REPLY     acknowledged index    lossToken
  *     if refused     the append's index    lossToken, retryIndex, retryTerm, needsSnapshot
  *   HEARTBEAT                              commit, round, roundTripTicks, cannotCommit
- *   HEARTBEAT_REPLY                        commit, round, syncTicks, diskTicks, leaderPriority, lowPriority, ineligible
+ *   HEARTBEAT_REPLY                        commit, round, syncTicks, delayTicks, leaderPriority, lowPriority, ineligible
  *   SNAPSHOT         an entry to cover
  *   READ                                   readAttempt
  *   READ_REPLY       the read index        readAttempt, refused
@@ -48,7 +48,7 @@ public final class Message {
     private long lossToken;
     private long roundTripTicks;
     private long syncTicks;
-    private long diskTicks;
+    private long delayTicks;
     private long leaderPriority;
     private long transferTarget;
     private boolean refused;
@@ -78,7 +78,7 @@ public final class Message {
         lossToken = 0;
         roundTripTicks = 0;
         syncTicks = UNKNOWN;
-        diskTicks = UNKNOWN;
+        delayTicks = UNKNOWN;
         leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
         transferTarget = 0;
         refused = false;
@@ -106,7 +106,7 @@ public final class Message {
         lossToken = other.lossToken;
         roundTripTicks = other.roundTripTicks;
         syncTicks = other.syncTicks;
-        diskTicks = other.diskTicks;
+        delayTicks = other.delayTicks;
         leaderPriority = other.leaderPriority;
         transferTarget = other.transferTarget;
         refused = other.refused;
@@ -260,12 +260,12 @@ public final class Message {
     }
 
     /** The longest of a write's waits for the sender's disk, or {@link #UNKNOWN}. */
-    public long diskTicks() {
-        return diskTicks;
+    public long delayTicks() {
+        return delayTicks;
     }
 
-    public Message diskTicks(long value) {
-        diskTicks = value;
+    public Message delayTicks(long value) {
+        delayTicks = value;
         return this;
     }
 
@@ -397,7 +397,7 @@ public final class Message {
         if ((logIndex | logTerm | commit | commitTerm | retryIndex | retryTerm | roundTripTicks | leaderPriority) < 0) {
             throw new IllegalArgumentException("negative field in " + this);
         }
-        if (type == MessageType.SNAPSHOT || syncTicks < UNKNOWN || diskTicks < UNKNOWN) {
+        if (type == MessageType.SNAPSHOT || syncTicks < UNKNOWN || delayTicks < UNKNOWN) {
             throw new IllegalArgumentException("malformed " + this);
         }
         if (type == MessageType.APPEND) {
@@ -440,7 +440,7 @@ public final class Message {
         append(text, " lossToken=", lossToken, lossToken != 0);
         append(text, " roundTripTicks=", roundTripTicks, roundTripTicks != 0);
         append(text, " syncTicks=", syncTicks, syncTicks != UNKNOWN);
-        append(text, " diskTicks=", diskTicks, diskTicks != UNKNOWN);
+        append(text, " delayTicks=", delayTicks, delayTicks != UNKNOWN);
         append(text, " leaderPriority=", leaderPriority, leaderPriority != RaftConfig.LEADER_PRIORITY_DEFAULT);
         append(text, " transferTarget=", transferTarget, transferTarget != 0);
         append(text, " entries=", entryCount, entryCount != 0);

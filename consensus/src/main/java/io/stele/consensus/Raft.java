@@ -7,7 +7,7 @@ import io.stele.consensus.log.StagingArea;
 import io.stele.consensus.progress.Progress;
 import io.stele.membership.Membership;
 import io.stele.membership.MembershipChange;
-import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -220,13 +220,18 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
+    public void mayCampaign(boolean value) {
+        state.campaignIsSafe(value);
+    }
+
+    @Override
     public void electionPriority(ElectionPriority value) {
         state.electionPriority(value);
     }
 
     @Override
-    public void diskDelay(long syncTicks, long diskTicks) {
-        state.diskDelay(syncTicks, diskTicks);
+    public void writeDelay(long syncTicks, long delayTicks) {
+        state.writeDelay(syncTicks, delayTicks);
     }
 
     @Override
@@ -484,8 +489,8 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
-    public long successor(LongPredicate isReachable) {
-        return isLeader() ? leader.successor(isReachable) : 0;
+    public void successorOnRemoval(LongSupplier choice) {
+        leader.successorOnRemoval(choice);
     }
 
     @Override
@@ -495,9 +500,21 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
-    public long writeTicksUnder(long peerId) {
+    public long writeTicksUnder(long memberId) {
+        Progress member = isLeader() ? leader.progress().get(memberId) : null;
+        boolean mayLead = member != null && (memberId == memberId() || leader.maySucceed(member));
+        return mayLead ? leader.pace().writeTicksUnder(member) : WriteDelay.UNBOUNDED;
+    }
+
+    @Override
+    public boolean isOutOfSpace(long peerId) {
         Progress member = isLeader() ? leader.progress().get(peerId) : null;
-        return member == null ? Long.MAX_VALUE : leader.pace().writeTicksUnder(member);
+        return member != null && WriteDelay.isOutOfSpace(member.delayTicks());
+    }
+
+    @Override
+    public boolean hasQuorumWithSpace(boolean hasOwnSpace) {
+        return !isLeader() || leader.pace().hasQuorumWithSpace(hasOwnSpace);
     }
 
     @Override

@@ -22,15 +22,16 @@ final class RaftState {
 
     private Role role = Role.FOLLOWER;
     private ElectionPriority electionPriority = ElectionPriority.NORMAL;
+    private boolean isCampaignSafe = true;
     private long term;
     private long vote;
     private long leaderId;
     private long ticks;
 
-    /** See {@link Leadership#diskDelay}; negative until the node reports them. */
+    /** See {@link Leadership#writeDelay}; negative until the node reports them. */
     private long syncTicks = -1;
 
-    private long diskTicks = -1;
+    private long delayTicks = -1;
 
     /** The last term whose election a leadership transfer began. */
     private long transferTerm = -1;
@@ -117,13 +118,13 @@ final class RaftState {
         return syncTicks;
     }
 
-    long diskTicks() {
-        return diskTicks;
+    long delayTicks() {
+        return delayTicks;
     }
 
-    void diskDelay(long ofSync, long ofDisk) {
+    void writeDelay(long ofSync, long ofWrite) {
         syncTicks = ofSync;
-        diskTicks = ofDisk;
+        delayTicks = ofWrite;
     }
 
     CandidateRole candidate() {
@@ -162,11 +163,22 @@ final class RaftState {
         return leader;
     }
 
+    void campaignIsSafe(boolean value) {
+        isCampaignSafe = value;
+    }
+
+    /** What this member tells its leader, which knows the configuration better. */
+    boolean isEligible() {
+        return isCampaignSafe && !hasVoteFloor() && electionPriority != ElectionPriority.INELIGIBLE;
+    }
+
     boolean mayCampaign() {
-        return electionPriority != ElectionPriority.INELIGIBLE
-                && !hasVoteFloor()
-                && membership().isVoter(config.memberId())
-                && log.pendingSnapshotIndex() == 0;
+        return maySucceed() && electionPriority != ElectionPriority.ON_TRANSFER;
+    }
+
+    /** Whether this member campaigns if its leader tells it to. */
+    boolean maySucceed() {
+        return isEligible() && membership().isVoter(config.memberId()) && log.pendingSnapshotIndex() == 0;
     }
 
     void campaign(boolean byTransfer) {
@@ -291,7 +303,7 @@ final class RaftState {
     void onMembership() {
         if (role == Role.LEADER) {
             leader.onMembership();
-        } else if (role != Role.FOLLOWER && !mayCampaign()) {
+        } else if (role != Role.FOLLOWER && !maySucceed()) {
             becomeFollower(term, 0);
         }
     }

@@ -52,10 +52,16 @@ public interface RaftStatus {
     boolean hasNormalPriority(long peerId);
 
     /**
-     * How long to wait for a peer: the election timeout and two measured round trips. A leader adds four of a quorum's
-     * fsyncs.
+     * How long to wait for a peer: the election timeout and two measured round trips. A leader adds four fsyncs of the
+     * peer or of a quorum.
      */
     long replyTimeoutTicks(long peerId);
+
+    /** Whether a peer last told this leader that its disk is full. */
+    boolean isOutOfSpace(long peerId);
+
+    /** False if this member leads, and every quorum includes a voter whose disk was full at its last report. */
+    boolean hasQuorumWithSpace(boolean hasOwnSpace);
 
     default boolean isLeader() {
         return role() == Role.LEADER;

@@ -39,7 +39,7 @@ final class Transfer {
     void begin(Progress member) {
         if (target != member.memberId()) {
             target = member.memberId();
-            timeoutTicks = pace.transferTimeoutTicks(member);
+            timeoutTicks = pace.replyTimeoutTicks(member);
             hasSentCampaignNow = false;
             elapsed = 0;
         }
@@ -53,7 +53,7 @@ final class Transfer {
                 && progress.get(target).match() == log.lastIndex()) {
             hasSentCampaignNow = true;
             elapsed = 0;
-            timeoutTicks = pace.transferTimeoutTicks(progress.get(target));
+            timeoutTicks = pace.replyTimeoutTicks(progress.get(target));
             raft.send(MessageType.CAMPAIGN_NOW, target);
         }
     }

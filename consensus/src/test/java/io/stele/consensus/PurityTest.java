@@ -21,7 +21,7 @@ final class PurityTest {
             .importPackages("io.stele.consensus", "io.stele.membership");
 
     private static final Set<String> ALLOWED_JDK = Set.of(
-            "java.util.function.LongPredicate",
+            "java.util.function.LongSupplier",
             "java.util.Arrays",
             "java.util.ArrayList",
             "java.util.List",

@@ -148,6 +148,17 @@ final class TestMember {
                 new HardState(hardState.term(), hardState.vote(), checkpoint.logIndex()),
                 membership,
                 trace);
+        raft.successorOnRemoval(this::voterWithLongestLog);
+    }
+
+    private long voterWithLongestLog() {
+        long best = 0;
+        for (long voter : raft.membership().voters()) {
+            if (raft.writeTicksUnder(voter) < WriteDelay.UNBOUNDED && raft.matchIndex(voter) > raft.matchIndex(best)) {
+                best = voter;
+            }
+        }
+        return best;
     }
 
     void checkpoint() {

@@ -83,7 +83,7 @@ final class TimedCluster {
         }
         Raft raft = member.raft();
         long syncTicks = syncUs.applyAsLong(member.id()) / TICK_US;
-        raft.diskDelay(syncTicks, syncTicks);
+        raft.writeDelay(syncTicks, syncTicks);
         raft.tick();
         if (tellsOfTheDead && raft.leaderSilentTicks() > 2) {
             long leaderId = raft.leaderId();

@@ -36,7 +36,7 @@ public final class Progress {
     private final Inflights inflights;
     private final RoundTrip roundTrip = new RoundTrip();
     private long syncTicks = -1;
-    private long diskTicks = -1;
+    private long delayTicks = -1;
     private State state = State.PROBE;
     private long match;
     private long next;
@@ -84,14 +84,14 @@ public final class Progress {
         return syncTicks;
     }
 
-    /** Likewise, the longest of a write's waits for its disk. */
-    public long diskTicks() {
-        return diskTicks;
+    /** Likewise, how long a write would wait if it led. */
+    public long delayTicks() {
+        return delayTicks;
     }
 
-    public void onDiskReport(long ofSync, long ofDisk) {
+    public void onDelayReport(long ofSync, long ofWrite) {
         syncTicks = ofSync;
-        diskTicks = ofDisk;
+        delayTicks = ofWrite;
     }
 
     /** The highest commit index sent so far that the member is expected to be able to use. */

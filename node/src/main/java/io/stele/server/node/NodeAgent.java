@@ -122,7 +122,7 @@ public final class NodeAgent implements Agent {
         traffic = new PeerTraffic(
                 sender, snapshots, receiver, corruptionCheck, recovery, handshake, provisionalPeers, owners);
         disk = new DiskHealth(log, state, config.heartbeatNs(), nowNs);
-        health = new LeaderHealth(log.leadership(), disk, state, handshake, cpuClock, config, nowNs);
+        health = new LeaderHealth(log.leadership(), disk, state, cpuClock, config, nowNs);
         transfer =
                 new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
         warmUp = new WarmUpPolicy(raft, peers, health, diagnostics.counters().snapshots(), nowNs);
@@ -209,8 +209,15 @@ public final class NodeAgent implements Agent {
     }
 
     private int replicate(long nowNs) {
-        int workCount = handshake.doWork(nowNs) + health.doWork(nowNs, time.activeNs()) + tickIfDue(nowNs);
+        int workCount = handshake.doWork(nowNs);
+        reportHealth(nowNs);
+        workCount += tickIfDue(nowNs);
         return workCount + active(pipeline.dispatch(nowNs)) + log.drain(logOutput) + applier.fetchAhead();
+    }
+
+    private void reportHealth(long nowNs) {
+        log.leadership().mayCampaign(handshake.isComplete());
+        health.report(nowNs, time.activeNs());
     }
 
     private int apply(boolean isBusy) {
@@ -287,7 +294,7 @@ public final class NodeAgent implements Agent {
     /** Once per tick, but never in the middle of an apply. */
     private int runTimers(long nowNs) {
         areTimersDue = false;
-        diagnostics.onTick(disk.stall(), disk.slowness(), nowNs);
+        diagnostics.onTick(disk.stall(), disk.slowness(), disk.fsyncWaitNs(), nowNs);
         stopQueue.onTick(nowNs);
         warmUp.onTick(nowNs);
         warmUp.onApplied(state.machine().revision(), status.ready() && status.appliedIndex() >= traffic.leaderCommit());
@@ -313,7 +320,7 @@ public final class NodeAgent implements Agent {
         long nowNs = time.advance();
         traffic.pollControlMessages();
         advanceDurableIndex(nowNs);
-        health.doWork(nowNs, time.activeNs());
+        reportHealth(nowNs);
         tickIfDue(nowNs);
         log.drain(logOutput);
         peers.flush();
@@ -412,7 +419,7 @@ public final class NodeAgent implements Agent {
         return pipeline.parkedReadCount();
     }
 
-    /** Leadership transfers for slowness; for tests. */
+    /** Leadership transfers for a fault of this member; for tests. */
     public long transferCount() {
         return transfer.transferCount();
     }

@@ -19,7 +19,7 @@ import org.agrona.MutableDirectBuffer;
  *   APPEND           logIndex     logTerm      commit     lossToken       .               wantsReply
  *   APPEND_REPLY     logIndex     retryTerm    lossToken  1 or 2, below   retryIndex      refused
  *   HEARTBEAT        .            .            commit     round           roundTripTicks  cannotCommit
- *   HEARTBEAT_REPLY  syncTicks+1  diskTicks+1  commit     round           below           lowPriority
+ *   HEARTBEAT_REPLY  syncTicks+1  delayTicks+1 commit     round           below           lowPriority
  *   READ, its reply  logIndex     .            .          readAttempt     .               refused
  *   TRANSFER         .            .            .          .               transferTarget  .
  * </pre>
@@ -72,7 +72,7 @@ final class LegacyCodec {
             }
             case HEARTBEAT -> put(message.round(), message.roundTripTicks(), message.cannotCommit());
             case HEARTBEAT_REPLY -> {
-                out.logIndex(message.syncTicks() + 1).logTerm(message.diskTicks() + 1);
+                out.logIndex(message.syncTicks() + 1).logTerm(message.delayTicks() + 1);
                 put(message.round(), successorHint(message), message.lowPriority());
             }
             case READ, READ_REPLY -> put(message.readAttempt(), 0, message.refused());
@@ -135,7 +135,7 @@ final class LegacyCodec {
                 message.commit(in.commit())
                         .round(round)
                         .syncTicks(in.logIndex() - 1)
-                        .diskTicks(in.logTerm() - 1)
+                        .delayTicks(in.logTerm() - 1)
                         .ineligible(hint == INELIGIBLE)
                         .lowPriority(flag);
                 if (hint != DEFAULT_PRIORITY && hint != INELIGIBLE) {

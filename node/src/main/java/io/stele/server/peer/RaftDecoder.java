@@ -119,7 +119,7 @@ final class RaftDecoder {
                 .commit(heartbeatReply.commit())
                 .round(heartbeatReply.round())
                 .syncTicks(heartbeatReply.syncTicks())
-                .diskTicks(heartbeatReply.diskTicks())
+                .delayTicks(heartbeatReply.delayTicks())
                 .leaderPriority(heartbeatReply.leaderPriority())
                 .lowPriority(heartbeatReply.lowPriority() != 0)
                 .ineligible(heartbeatReply.ineligible() != 0);

@@ -123,7 +123,7 @@ final class RaftEncoder {
                 .commit(message.commit())
                 .round(message.round())
                 .syncTicks(message.syncTicks())
-                .diskTicks(message.diskTicks())
+                .delayTicks(message.delayTicks())
                 .leaderPriority(message.leaderPriority())
                 .lowPriority(bit(message.lowPriority()))
                 .ineligible(bit(message.ineligible()))

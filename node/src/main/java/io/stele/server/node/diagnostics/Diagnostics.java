@@ -130,9 +130,9 @@ public final class Diagnostics {
     }
 
     /** See {@link QuorumMonitor#onDisk} for the first two. */
-    public void onTick(String diskStall, String diskSlowness, long nowNs) {
+    public void onTick(String diskStall, String diskSlowness, long fsyncWaitNs, long nowNs) {
         lastTickNs = nowNs;
-        stalls.onTick(nowNs);
+        stalls.onTick(fsyncWaitNs, nowNs);
         quorum.onDisk(diskStall, diskSlowness);
         quorum.onTick(nowNs);
         stats.window().onTick(nowNs);

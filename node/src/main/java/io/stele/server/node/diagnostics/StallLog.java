@@ -21,8 +21,6 @@ final class StallLog {
     private final RateLimit fsyncLines;
     private final RateLimit hungLines;
     private final RateLimit pauseLines;
-    private long fsyncMark;
-    private long fsyncProgressNs;
     private long explainedNs;
     private long pauseCount;
     private long slowFsyncCount;
@@ -35,7 +33,6 @@ final class StallLog {
         fsyncLines = new RateLimit(5, nowNs);
         hungLines = new RateLimit(10, nowNs);
         pauseLines = new RateLimit(5, nowNs);
-        fsyncProgressNs = nowNs;
     }
 
     /** Time that the node's thread spent on an apply or an inline fsync, which have log lines of their own. */
@@ -50,7 +47,6 @@ final class StallLog {
         if (gapNs < tickNs + SLOW_NS) {
             return false;
         }
-        fsyncProgressNs = nowNs;
         if (pauseNs >= tickNs + SLOW_NS) {
             pauseCount++;
             if (pauseLines.allows(nowNs)) {
@@ -65,7 +61,7 @@ final class StallLog {
         return true;
     }
 
-    void onTick(long nowNs) {
+    void onTick(long fsyncWaitNs, long nowNs) {
         cause.onTick(nowNs);
         long slowestNs = log.takeSlowestFsyncNs();
         if (slowestNs >= SLOW_NS) {
@@ -77,13 +73,10 @@ final class StallLog {
                         fsyncLines.suppressed());
             }
         }
-        if (log.fsyncMark() != fsyncMark || !log.isFsyncPending()) {
-            fsyncMark = log.fsyncMark();
-            fsyncProgressNs = nowNs;
-        } else if (nowNs - fsyncProgressNs >= HUNG_NS + tickNs && hungLines.allows(nowNs)) {
+        if (fsyncWaitNs >= HUNG_NS + tickNs && hungLines.allows(nowNs)) {
             LOG.warn(
                     "slow fdatasync: a WAL fsync has not returned for {} ms; check the disk of the data directory",
-                    TimeUnit.NANOSECONDS.toMillis(nowNs - fsyncProgressNs));
+                    TimeUnit.NANOSECONDS.toMillis(fsyncWaitNs));
         }
     }
 

@@ -118,6 +118,11 @@ public final class DiskHealth {
         return fsync.isHeldUp(atLeastNs) || Math.max(append.roundNs(), apply.roundNs()) >= atLeastNs;
     }
 
+    /** How long the running WAL fsync has taken so far. */
+    public long fsyncWaitNs() {
+        return fsync.roundNs();
+    }
+
     long fsyncNs() {
         return fsync.expectedNs();
     }

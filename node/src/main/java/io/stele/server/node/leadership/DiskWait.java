@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  */
 final class DiskWait {
-    static final long ROUND_SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long ROUND_SLOW_NS = TimeUnit.MILLISECONDS.toNanos(SuccessorRule.SLOW_MS);
     static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** An idle disk stops counting as slow after this time. */

@@ -1,21 +1,17 @@
 package io.stele.server.node.leadership;
 
 import io.stele.consensus.Leadership;
+import io.stele.consensus.WriteDelay;
 import io.stele.server.node.diagnostics.LeadershipLog;
+import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership when the leader is about to stop, is too slow, or is fenced, so that clients wait neither for an
- * election nor for a slow leader. It also follows the {@link LeaderPlacement}.
- *
- * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members. A
- * leader whose disk holds a write up for 2 s skips that backoff: members in the same state are not better.
+ * Carries out what the {@link SuccessorRule} decides.
  *
  * <p>No request fails in a planned transfer. The leader does this:
  *
@@ -32,31 +28,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
-    private static final long BACK_OFF_MIN_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long BACK_OFF_MAX_NS = TimeUnit.MINUTES.toNanos(8);
-    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
-
-    /** What etcd waits for the transfer, with its default timeouts. */
-    private static final long SHUTDOWN_NS_MAX = TimeUnit.SECONDS.toNanos(7);
 
     private final Leadership raft;
     private final StateView state;
     private final Peers peers;
-    private final LongPredicate isConnected;
-    private final LongPredicate isBetter;
     private final LeaderHealth health;
-    private final LeaderPlacement placement;
+    private final Voters voters;
     private final LeadershipLog changes;
     private final long timeoutNs;
     private final long lingerNs;
     private final long tickNs;
-    private volatile boolean requested;
     private volatile long shutdownTimeoutNs;
-    private long backOffNs = BACK_OFF_MIN_NS;
-    private long handedOverNs;
+    private long lastNs;
     private long nextNs;
     private long lingerUntilNs;
-    private long lostSinceNs;
+    private long stepDownNs;
     private long transferCount;
     private boolean hasHandedOver;
 
@@ -71,10 +57,8 @@ public final class LeadershipTransfer {
         this.raft = raft;
         this.state = state;
         this.peers = peers;
-        isConnected = peers::isConnected;
-        isBetter = peerId -> peers.isConnected(peerId) && health.isBetter(peerId);
         this.health = health;
-        placement = new LeaderPlacement(raft, peers, health, config, nowNs);
+        voters = new Voters(raft, peers, config, nowNs);
         this.changes = changes;
         timeoutNs = config.electionTimeoutNs();
         lingerNs = config.heartbeatNs();
@@ -82,13 +66,14 @@ public final class LeadershipTransfer {
         shutdownTimeoutNs = 2 * timeoutNs;
         lingerUntilNs = nowNs;
         nextNs = nowNs;
-        handedOverNs = nowNs;
+        lastNs = nowNs;
+        stepDownNs = nowNs + timeoutNs;
+        raft.successorOnRemoval(this::successorOnRemoval);
     }
 
     /** Any thread. */
     public void request() {
         health.onStopping();
-        requested = true;
     }
 
     /**
@@ -97,7 +82,7 @@ public final class LeadershipTransfer {
      */
     public boolean isNeededAsLeader(long nowNs) {
         if (raft.isLeader()) {
-            return successor() != 0;
+            return voters.hasSuccessor(nowNs);
         }
         return raft.isTransferring()
                 || (hasHandedOver && !peers.isConnected(raft.leaderId()))
@@ -109,88 +94,60 @@ public final class LeadershipTransfer {
         return shutdownTimeoutNs;
     }
 
-    /** The number of leadership transfers for slowness. */
+    /** The number of leadership transfers for a fault of this member. */
     public long transferCount() {
         return transferCount;
     }
 
     public int doWork(long nowNs) {
-        placement.observeLeader(nowNs);
+        lastNs = nowNs;
+        voters.observe(nowNs);
+        if (!raft.isLeader() || !state.isFenced()) {
+            stepDownNs = nowNs + timeoutNs;
+        }
         if (!raft.isLeader()) {
-            lostSinceNs = 0;
             return 0;
         }
         lingerUntilNs = nowNs + lingerNs;
-        if (state.isFenced()) {
-            changes.onTransfer("the leader is fenced", nowNs);
-            return giveUp(nowNs);
-        }
-        if (raft.transferTarget() != 0) {
-            return 0;
-        }
-        if (requested) {
-            hasHandedOver = true;
-            long neededNs = 2 * raft.replyTimeoutTicks(successor()) * tickNs;
-            shutdownTimeoutNs = Math.max(2 * timeoutNs, Math.min(neededNs, SHUTDOWN_NS_MAX));
-            changes.onTransfer("the leader is shutting down", nowNs);
-            return transferTo(successor());
-        }
-        return transferIfUnhealthy(nowNs) > 0 ? 1 : transferByPriority(nowNs);
-    }
-
-    private int transferByPriority(long nowNs) {
-        long successor = placement.takeSuccessor(nowNs);
-        if (successor != 0) {
-            LOG.info(
-                    "transferring leadership to member {}, which has a higher --leader-priority",
-                    peers.describe(successor));
-            changes.onTransfer("another member has a higher leader priority", nowNs);
-        }
-        return transferTo(successor);
-    }
-
-    private int transferTo(long successor) {
-        if (successor == 0) {
-            return 0;
-        }
-        raft.transferLeadership(successor);
-        return 1;
-    }
-
-    /** A fenced leader transfers to any voter, and steps down if there is none. */
-    private int giveUp(long nowNs) {
-        if (lostSinceNs == 0) {
-            lostSinceNs = nowNs;
-        }
-        if (nowNs - lostSinceNs >= timeoutNs || (raft.transferTarget() == 0 && successor() == 0)) {
+        hasHandedOver = health.isStopping();
+        if (nowNs - stepDownNs >= 0) { // only a follower can be repaired
+            changes.onTransfer(health.cause(), nowNs);
             raft.stepDown();
             return 1;
         }
-        return raft.transferTarget() == 0 ? transferTo(successor()) : 0;
-    }
-
-    private int transferIfUnhealthy(long nowNs) {
-        String reason = health.reason();
-        boolean isUrgent = health.isOverdue();
-        if (reason == null || nowNs - (isUrgent ? handedOverNs + timeoutNs : nextNs) < 0) {
+        String cause = health.cause();
+        long lastingMs = cause == null ? 0 : health.lastingDelayMs();
+        if (raft.transferTarget() != 0 || (lastingMs == 0 && nowNs - nextNs < 0)) {
             return 0;
         }
-        long successor = raft.successor(isBetter);
-        if (successor == 0) {
-            nextNs = nowNs + RETRY_NS;
+        nextNs = nowNs + tickNs;
+        SuccessorRule.Choice choice = voters.choose(lastingMs, nowNs);
+        if (choice == null) {
             return 0;
         }
-        boolean isAgain = transferCount > 0 && nowNs - handedOverNs < 2 * backOffNs;
-        backOffNs = isAgain ? Math.min(2 * backOffNs, BACK_OFF_MAX_NS) : BACK_OFF_MIN_NS;
-        handedOverNs = nowNs;
-        nextNs = nowNs + backOffNs;
-        transferCount++;
-        LOG.warn("transferring leadership to member {}, because {}", peers.describe(successor), reason);
-        changes.onTransfer(reason, nowNs);
-        return transferTo(successor);
+        long neededNs = 2 * raft.replyTimeoutTicks(choice.successorId()) * tickNs;
+        shutdownTimeoutNs = Math.max(2 * timeoutNs, Math.min(neededNs, Envelope.TIMEOUT_NS));
+        announce(choice, cause, nowNs);
+        raft.transferLeadership(choice.successorId());
+        return 1;
     }
 
-    private long successor() {
-        return raft.successor(isConnected);
+    private void announce(SuccessorRule.Choice choice, String cause, long nowNs) {
+        String successor = peers.describe(choice.successorId());
+        if (choice.reason() == SuccessorRule.Reason.PRIORITY) {
+            LOG.info("transferring leadership to member {}, which has a higher --leader-priority", successor);
+            changes.onTransfer("another member has a higher leader priority", nowNs);
+            return;
+        }
+        changes.onTransfer(cause, nowNs);
+        if (!health.isStopping()) {
+            transferCount++;
+            LOG.warn("transferring leadership to member {}, because {}", successor, cause);
+        }
+    }
+
+    private long successorOnRemoval() {
+        SuccessorRule.Choice choice = voters.choose(WriteDelay.UNBOUNDED, lastNs);
+        return choice == null ? 0 : choice.successorId();
     }
 }

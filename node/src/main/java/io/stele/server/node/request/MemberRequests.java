@@ -377,7 +377,8 @@ public final class MemberRequests {
         ApiError error = null;
         if (!raft.isLeader()) {
             error = ApiError.NOT_LEADER;
-        } else if (!raft.membership().isVoter(target)) {
+        } else if (!raft.membership().isVoter(target)
+                || (raft.isOutOfSpace(target) && raft.hasQuorumWithSpace(!state.isDiskFull()))) {
             error = ApiError.BAD_LEADER_TRANSFEREE;
         } else if (transferTarget != 0) {
             error = ApiError.TOO_MANY_REQUESTS;

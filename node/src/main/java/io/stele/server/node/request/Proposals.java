@@ -48,6 +48,7 @@ final class Proposals {
     private final QuotaGuard quota;
     private final DiskFullAdmission diskFull;
     private final long ttlMin;
+    private final long tickNs;
     private final SplittableRandom leaseIds;
     private final PrincipalEntry principals = new PrincipalEntry();
     private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
@@ -71,6 +72,7 @@ final class Proposals {
         quota = new QuotaGuard(state, config.server().quotaBackendBytes());
         diskFull = new DiskFullAdmission(log, state);
         ttlMin = (TimeUnit.NANOSECONDS.toMillis(config.electionTimeoutNs()) * 3 / 2 + 999) / 1000;
+        tickNs = config.tickNs();
         leaseIds = new SplittableRandom(config.bootId());
     }
 
@@ -91,12 +93,14 @@ final class Proposals {
         }
         // Forwarded requests bypass the back pressure on clients, so the ring can be full.
         ApiError refusal = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(request);
-        if (refusal != null) {
+        boolean awaitsSuccessor = refusal == ApiError.NO_SPACE && expectsSuccessor(request, nowNs);
+        if (refusal != null && !awaitsSuccessor) {
             responder.fail(request, refusal);
             return;
         }
         boolean mustWait = mustWait(request);
-        isLogBehind = (isLogBehind && held.isBackPressured())
+        isLogBehind = awaitsSuccessor
+                || (isLogBehind && held.isBackPressured())
                 || log.isAheadOfCheckpoint()
                 || log.awaitsSegment()
                 || (!mustWait && !reserve(request));
@@ -116,6 +120,14 @@ final class Proposals {
         } else {
             responder.fail(request, error(result));
         }
+    }
+
+    /** A full leader is about to hand over to a member with space. It needs one reply from that member first. */
+    private boolean expectsSuccessor(Envelope request, long nowNs) {
+        return state.isDiskFull()
+                && raft.hasQuorumWithSpace(false)
+                && (raft.isTransferring()
+                        || !request.arrivedBefore(nowNs - raft.replyTimeoutTicks(raft.memberId()) * tickNs));
     }
 
     /** Proposes a request without waiting for its reply; the caller keeps the envelope. */
@@ -156,7 +168,8 @@ final class Proposals {
         if (alarm != null) {
             return alarm;
         }
-        boolean fitsOnDisk = !state.isDiskFull() || diskFull.allows(buffer, offset, length);
+        boolean hasSpace = !state.isDiskFull() && raft.hasQuorumWithSpace(true);
+        boolean fitsOnDisk = hasSpace || diskFull.allows(buffer, offset, length);
         return fitsOnDisk && !quota.refuses(buffer, offset, length) ? null : ApiError.NO_SPACE;
     }
 

@@ -150,7 +150,7 @@ final class ReconfigurationCheck {
     /** Whether another voter can lead. If all remaining members were fenced, none could lead or get a snapshot. */
     private boolean hasSuccessor() {
         for (long voter : membership.voters()) {
-            if (voter != raft.memberId() && raft.hasNormalPriority(voter)) {
+            if (voter != raft.memberId() && (raft.hasNormalPriority(voter) || raft.isOutOfSpace(voter))) {
                 return true;
             }
         }

@@ -68,10 +68,10 @@ final class LeaderHealthTest {
     @Test
     void shouldTransferLeadershipAfterRepeatedPauses() {
         Member leader = cluster.leader();
-        while (cluster.nowNs < LeaderHealth.WARM_UP_NS) {
+        while (cluster.nowNs < LeaderHealth.GRACE_NS) {
             cluster.round();
         }
-        for (int i = 0; i < LeaderHealth.STALLS_MAX; i++) {
+        for (int i = 0; i < LeaderHealth.PAUSES_MAX; i++) {
             assertSame(leader, cluster.leader());
             leader.pausedUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
             cluster.rounds(100);
@@ -83,10 +83,10 @@ final class LeaderHealthTest {
     @Test
     void shouldKeepLeadershipWhenLongCyclesAreCausedByWork() {
         Member leader = cluster.leader();
-        while (cluster.nowNs < LeaderHealth.WARM_UP_NS) {
+        while (cluster.nowNs < LeaderHealth.GRACE_NS) {
             cluster.round();
         }
-        for (int i = 0; i < 2 * LeaderHealth.STALLS_MAX; i++) {
+        for (int i = 0; i < 2 * LeaderHealth.PAUSES_MAX; i++) {
             leader.pausedUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
             leader.cpuNs += TimeUnit.MILLISECONDS.toNanos(25);
             cluster.rounds(100);

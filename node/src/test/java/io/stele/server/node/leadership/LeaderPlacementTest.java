@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Leadership returns to the healthy member of the highest priority, and does not flap. A round is a millisecond. */
 final class LeaderPlacementTest {
     private static final long MS_NS = 1_000_000;
-    private static final int PROBATION_MS = (int) (LeaderPlacement.PROBATION_NS / MS_NS);
+    private static final int PROBATION_MS = (int) SuccessorRule.BACK_OFF_MS;
 
     @AutoClose
     private SimCluster cluster;
