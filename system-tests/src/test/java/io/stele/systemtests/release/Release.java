@@ -1,6 +1,10 @@
 package io.stele.systemtests.release;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 
 /** The releases whose API and data {@code system-tests/record-fixtures} has recorded. */
 enum Release {
@@ -21,6 +25,17 @@ enum Release {
 
     int featureLevel() {
         return featureLevel;
+    }
+
+    void unpack(String archive, Path directory) throws IOException {
+        try (ZipFile zip = new ZipFile(fixture(archive).toFile())) {
+            for (ZipEntry entry :
+                    zip.stream().filter(each -> !each.isDirectory()).toList()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip.getInputStream(entry), file);
+            }
+        }
     }
 
     Path fixture(String name) {

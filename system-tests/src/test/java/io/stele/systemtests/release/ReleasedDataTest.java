@@ -18,12 +18,15 @@ import io.stele.client.KeyValue;
 import io.stele.client.LeaseTimeToLiveResult;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
+import io.stele.client.recipes.WorkQueue;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.server.cli.Main;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.Superblock;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.transport.codec.ErrorCode;
@@ -38,13 +41,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,14 +61,7 @@ class ReleasedDataTest {
     Path directory;
 
     private void unpack(Release release) throws IOException {
-        try (ZipFile zip = new ZipFile(release.fixture("data.zip").toFile())) {
-            for (ZipEntry entry :
-                    zip.stream().filter(each -> !each.isDirectory()).toList()) {
-                Path file = directory.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.copy(zip.getInputStream(entry), file);
-            }
-        }
+        release.unpack("data.zip", directory);
     }
 
     @ParameterizedTest
@@ -75,8 +70,9 @@ class ReleasedDataTest {
         unpack(release);
         Path data = directory.resolve("data");
         try (FileStore files = DiskFileStore.openExisting(data)) {
+            int delayedItems = release.compareTo(Release.V0_6_0) >= 0 ? 1 : 0; // each has a lease
             assertEquals(
-                    1,
+                    1 + delayedItems,
                     new MachineMetadata(PageStore.readUserMetadata(files, "pages")).leaseCount(),
                     "the second half is in the WAL only");
         }
@@ -87,8 +83,40 @@ class ReleasedDataTest {
     @EnumSource
     void shouldRestoreASnapshot(Release release) throws Exception {
         unpack(release);
+        assertEquals(
+                release.featureLevel(),
+                SnapshotSummary.of(directory.resolve("snapshot")).version());
         assertEquals(0, restore());
         assertServesEverything(release, directory.resolve("restored"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_6_0")
+    void shouldKeepTheOriginAndTheStatesOfQueueItems(Release release) throws Exception {
+        unpack(release);
+        Path data = directory.resolve("data");
+        ClusterOrigin origin = origin(data);
+        assertEquals(ClusterOrigin.Status.SETTLED, origin.status());
+        try (EmbeddedStele server = SmallNode.start(data, List.of("--name=test"));
+                SteleClient root = connectAs(server, "root")) {
+            WorkQueue queue = new WorkQueue(root, "queue");
+            assertReserves(queue, "retried", 3); // the item before it is delayed
+            assertReserves(queue, "new", 1);
+            assertReserves(queue.deadLetters(), "dead", 1);
+        }
+        assertEquals(origin, origin(data));
+    }
+
+    private static ClusterOrigin origin(Path data) {
+        try (FileStore files = DiskFileStore.openExisting(data)) {
+            return Superblock.origin(files);
+        }
+    }
+
+    private static void assertReserves(WorkQueue queue, String item, long attempts) {
+        WorkQueue.Reservation reservation = queue.reserve(Duration.ofHours(1)).join();
+        assertEquals(item, reservation.item().utf8());
+        assertEquals(attempts, reservation.attempts());
     }
 
     @ParameterizedTest
