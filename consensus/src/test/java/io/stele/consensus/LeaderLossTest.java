@@ -27,11 +27,7 @@ final class LeaderLossTest {
             before.accept(timed);
             timed.awaitLeader(20_000);
             timed.killLeader();
-            long term = timed.cluster().members().values().stream()
-                    .filter(TestMember::isUp)
-                    .mapToLong(member -> member.raft().term())
-                    .max()
-                    .orElseThrow();
+            long term = timed.term();
             gapsMs[seed] = timed.awaitLeader(20_000);
             terms += timed.cluster().leader().raft().term() - term;
         }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -39,6 +40,26 @@ final class TimedCluster {
             member.savesSlowly(true);
             at(random.nextInt(TICK_US), () -> tick(member));
         }
+    }
+
+    /** Runs a test for each seed, and names the one that fails. */
+    static void forSeeds(int count, LongConsumer test) {
+        for (int seed = 0; seed < count; seed++) {
+            try {
+                test.accept(seed);
+            } catch (AssertionError e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** The highest term of a running member. */
+    long term() {
+        return cluster.members().values().stream()
+                .filter(TestMember::isUp)
+                .mapToLong(member -> member.raft().term())
+                .max()
+                .orElseThrow();
     }
 
     Cluster cluster() {

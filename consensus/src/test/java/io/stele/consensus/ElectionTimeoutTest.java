@@ -1,0 +1,108 @@
+package io.stele.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.consensus.TimedCluster.Pace;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
+
+/** What may delay an election, and what must not. */
+final class ElectionTimeoutTest {
+    private static final Pace FAST = new Pace(1_000, 3_000, 0);
+    private static final int TIMEOUT_TICKS = Cluster.config(1).electionTicks();
+
+    private static void forSeeds(LongConsumer test) {
+        TimedCluster.forSeeds(20, test);
+    }
+
+    @Test
+    void shouldElectBesideRivalsThatAskButHearNoReply() {
+        forSeeds(seed -> {
+            TimedCluster timed = new TimedCluster(5, seed, FAST);
+            timed.slowDown(id -> 0, id -> 50_000);
+            timed.cluster().filter(packet -> packet.to() <= 3);
+
+            timed.awaitLeader(4000);
+        });
+    }
+
+    @Test
+    void shouldElectAtOnceAfterALongTimeWithoutAQuorum() {
+        forSeeds(seed -> {
+            TimedCluster timed = new TimedCluster(3, seed, FAST);
+            timed.cluster().filter(packet -> false);
+            timed.run(30_000);
+            timed.cluster().heal();
+
+            timed.awaitLeader(500);
+        });
+    }
+
+    @Test
+    void shouldFailOverQuicklyOnceTheDisksHaveRecovered() {
+        forSeeds(seed -> {
+            TimedCluster timed = new TimedCluster(3, seed, FAST);
+            timed.slowDown(id -> 3_000_000, id -> 0);
+            timed.awaitLeader(60_000);
+            timed.recoverDisks();
+            timed.killLeader();
+
+            timed.awaitLeader(550);
+        });
+    }
+
+    @Test
+    void shouldNotWaitForADeadCandidateAsLongAsTheDisksHung() {
+        Cluster cluster = Cluster.ofVoters(3);
+        cluster.member(2).savesSlowly(true);
+        cluster.member(3).savesSlowly(true);
+        cluster.raft(1).campaign();
+        cluster.settle();
+        cluster.member(1).crash(0);
+        cluster.ticks(1000 * TIMEOUT_TICKS);
+        for (long id = 2; id <= 3; id++) {
+            cluster.member(id).savesSlowly(false);
+            cluster.member(id).endSave();
+        }
+
+        cluster.ticks(70 * TIMEOUT_TICKS);
+
+        assertNotNull(cluster.leader());
+    }
+
+    /** The fast members time out again and again while the slow one saves the vote that decides. */
+    @Test
+    void shouldNotLetFastMembersUndoTheVoteOfASlowOne() {
+        forSeeds(seed -> {
+            TimedCluster timed = new TimedCluster(5, seed, FAST);
+            timed.cluster().member(4).crash(0);
+            timed.cluster().member(5).crash(0);
+            timed.slowDown(id -> id == 3 ? 3_000_000 : 0, id -> 100_000);
+
+            timed.awaitLeader(15_000);
+
+            assertEquals(1, timed.cluster().leader().raft().term());
+        });
+    }
+
+    /** A candidate that drops late votes would otherwise use up term after term. */
+    @Test
+    void shouldCampaignRatherThanSupportAFailedCandidateAgain() {
+        Cluster cluster = Cluster.ofVoters(3);
+        Raft voter = cluster.raft(1);
+        voter.step(new Message().reset(MessageType.VOTE, 2, 1, 1));
+        cluster.work(cluster.member(1));
+        cluster.inFlight().clear();
+
+        for (int i = 0; i < 2 * TIMEOUT_TICKS && voter.role() == Role.FOLLOWER; i++) {
+            voter.step(new Message().reset(MessageType.PRE_VOTE, 2, 1, 2));
+            cluster.work(cluster.member(1));
+            assertTrue(cluster.inFlight().isEmpty());
+            voter.tick();
+        }
+
+        assertEquals(Role.PRE_CANDIDATE, voter.role());
+    }
+}
