@@ -58,7 +58,6 @@ public final class Message {
     private boolean wantsReply;
     private boolean needsSnapshot;
     private boolean cannotCommit;
-    private boolean saving;
     private int entryCount;
 
     /** Resets the message, giving all other fields their defaults. */
@@ -88,7 +87,6 @@ public final class Message {
         wantsReply = false;
         needsSnapshot = false;
         cannotCommit = false;
-        saving = false;
         entryCount = 0;
         entries.clear();
         return this;
@@ -116,7 +114,6 @@ public final class Message {
         wantsReply = other.wantsReply;
         needsSnapshot = other.needsSnapshot;
         cannotCommit = other.cannotCommit;
-        saving = other.saving;
         return this;
     }
 
@@ -359,16 +356,6 @@ public final class Message {
         return this;
     }
 
-    /** Whether the message says only that its sender is still saving a term or vote. */
-    public boolean saving() {
-        return saving;
-    }
-
-    public Message saving(boolean value) {
-        saving = value;
-        return this;
-    }
-
     public int entryCount() {
         return entryCount;
     }
@@ -451,7 +438,6 @@ public final class Message {
                 .append(wantsReply ? " wantsReply" : "")
                 .append(needsSnapshot ? " needsSnapshot" : "")
                 .append(cannotCommit ? " cannotCommit" : "")
-                .append(saving ? " saving" : "")
                 .toString();
     }
 

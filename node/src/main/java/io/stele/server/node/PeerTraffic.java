@@ -179,7 +179,10 @@ final class PeerTraffic implements PeerHandler {
         int templateId = reader.templateId(buffer, offset, length);
         origins.observeSaved();
         if (MessageReader.isRaft(templateId)) {
-            onMessage(decode(from, buffer, offset, length), nowNs);
+            Message message = reader.read(from, raft.memberId(), buffer, offset, length);
+            if (message != null) {
+                onMessage(checked(message), nowNs);
+            }
             return;
         }
         if (!mayReceive(from, templateId)) {
@@ -219,8 +222,7 @@ final class PeerTraffic implements PeerHandler {
         };
     }
 
-    private Message decode(long from, DirectBuffer buffer, int offset, int length) {
-        Message message = reader.read(from, raft.memberId(), buffer, offset, length);
+    private Message checked(Message message) {
         try {
             message.check(raft.memberId());
         } catch (IllegalArgumentException e) {

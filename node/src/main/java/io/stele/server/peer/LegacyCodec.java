@@ -63,8 +63,7 @@ final class LegacyCodec {
         switch (message.type()) {
             case PRE_VOTE, VOTE ->
                 put(message.lowPriority() ? LOW_PRIORITY : 0, message.commitTerm(), message.byTransfer());
-            case PRE_VOTE_REPLY, VOTE_REPLY ->
-                put(message.saving() ? SAVE_REPORT : 0, message.commitTerm(), message.refused());
+            case PRE_VOTE_REPLY, VOTE_REPLY -> put(0, message.commitTerm(), message.refused());
             case APPEND_REPLY -> {
                 out.logTerm(message.retryTerm()).commit(message.lossToken());
                 long loss = message.lossToken() != 0 ? HAS_LOSS_TOKEN : 0;
@@ -103,6 +102,11 @@ final class LegacyCodec {
         return priority == RaftConfig.LEADER_PRIORITY_DEFAULT ? DEFAULT_PRIORITY : PRIORITY_BASE + priority;
     }
 
+    /** Release 0.6.0 says so while it saves a vote. Raft would take the report for a refused pre-vote. */
+    static boolean isSaveReport(RaftMessageDecoder in) {
+        return in.messageType() == MessageType.PRE_VOTE_REPLY.code() && in.round() == SAVE_REPORT;
+    }
+
     /** Fills a message that has been reset to its type. */
     static void decode(RaftMessageDecoder in, Message message) {
         long round = in.round();
@@ -116,7 +120,7 @@ final class LegacyCodec {
                         .lowPriority(round == LOW_PRIORITY)
                         .byTransfer(flag);
             case PRE_VOTE_REPLY, VOTE_REPLY ->
-                message.commit(in.commit()).commitTerm(hint).refused(flag).saving(round == SAVE_REPORT);
+                message.commit(in.commit()).commitTerm(hint).refused(flag);
             case APPEND ->
                 message.log(in.logIndex(), in.logTerm())
                         .commit(in.commit())

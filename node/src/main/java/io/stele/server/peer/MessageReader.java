@@ -39,13 +39,18 @@ public final class MessageReader {
         return RaftDecoder.knows(templateId) || templateId == RaftMessageDecoder.TEMPLATE_ID;
     }
 
-    /** Reads a message; it refers to the buffer, and is valid until the next call. */
+    /**
+     * Reads a message; it refers to the buffer, and is valid until the next call.
+     *
+     * @return null for a frame of an old release that means nothing to this one
+     */
     public Message read(long from, long to, DirectBuffer buffer, int offset, int length) {
         frame = buffer;
         limit = offset + length;
         int templateId = templateId(buffer, offset, length);
+        boolean isLegacy = templateId == RaftMessageDecoder.TEMPLATE_ID;
         int at;
-        if (templateId == RaftMessageDecoder.TEMPLATE_ID) {
+        if (isLegacy) {
             at = readLegacy(from, to, offset);
         } else {
             at = wrapHeader(offset, templateId, 0) + header.blockLength();
@@ -55,7 +60,7 @@ public final class MessageReader {
         if (at != limit) {
             throw new MalformedMessageException("trailing bytes after a Raft message");
         }
-        return message;
+        return isLegacy && LegacyCodec.isSaveReport(legacy) ? null : message;
     }
 
     private int readLegacy(long from, long to, int offset) {

@@ -74,9 +74,7 @@ public final class MessageWriter {
     public void write(Message source, int receiverLevel) {
         assert source.type() != MessageType.APPEND && source.type() != MessageType.SNAPSHOT;
         begin();
-        length = isLegacy(receiverLevel) || source.saving()
-                ? legacy.encode(source, buffer)
-                : raft.encode(source, buffer);
+        length = isLegacy(receiverLevel) ? legacy.encode(source, buffer) : raft.encode(source, buffer);
     }
 
     /** Encodes an append; false if the log does not hold its entries any more. */

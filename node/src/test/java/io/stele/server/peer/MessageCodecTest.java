@@ -2,6 +2,7 @@ package io.stele.server.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -119,6 +120,12 @@ final class MessageCodecTest {
         }
         String emptyBlock = "0000" + current.substring(4, 16);
         assertThrows(MalformedMessageException.class, () -> read(emptyBlock));
+    }
+
+    @Test
+    void shouldDropTheSaveReportsOfOldReleases() {
+        assertNull(read("37000100d41c0600010000000000000000000000000000000000000000000000"
+                + "0000000000000000010000000000000000000000000000000000000002010000000000"));
     }
 
     @Test

@@ -30,7 +30,7 @@ import org.agrona.DirectBuffer;
  * <p>Durability rests on the order of the steps in {@link #handle}:
  *
  * <ol>
- *   <li>the {@link SyncAgent} saves term and vote: Raft sends only save reports until then, and admission passes no
+ *   <li>the {@link SyncAgent} saves term and vote: Raft sends nothing until then, and admission passes no
  *       entries of that term;
  *   <li>a snapshot replaces the state, durably, before the WAL is reset;
  *   <li>entries are appended, and the {@link SyncAgent} syncs them concurrently;
