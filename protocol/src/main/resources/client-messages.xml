@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's native client protocol, version 3. This file is its specification.
+  Stele's native client protocol, version 4. This file is its specification.
 
   BYTES. Over TCP, all integers little endian.
 
@@ -140,7 +140,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.codec"
                    id="7379"
-                   version="3"
+                   version="4"
                    semanticVersion="0.1"
                    description="Stele's native client protocol"
                    byteOrder="littleEndian">
@@ -574,6 +574,13 @@
     <sbe:message name="DiagnosticsRequest" id="39" semanticType="REQUEST" sinceVersion="2" description="Asks for the data of the status page; needs root">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
+    <sbe:message name="LineageRequest" id="44" semanticType="REQUEST" sinceVersion="4" description="Peer port only: a member asks which history runs at this address">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <field name="clusterId" id="2" type="int64" description="The sender's"/>
+        <field name="memberId" id="3" type="int64" description="The sender's"/>
+        <field name="originId" id="4" type="int64" description="ID of the sender's cluster origin"/>
+        <field name="originStatus" id="5" type="int32" description="Its status"/>
+    </sbe:message>
     <sbe:message name="WatchCreateRequest" id="40" semanticType="REQUEST" description="Creates a watch">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="watchId" id="2" type="int64" description="Requested ID, unique on the connection; 0: the server counts from 0"/>
@@ -901,6 +908,13 @@
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <data name="json" id="5" type="varText" description="One JSON object"/>
+    </sbe:message>
+    <sbe:message name="LineageReply" id="145" semanticType="REPLY" sinceVersion="4" description="The member's history, and those that it supersedes">
+        <field name="correlationId" id="1" type="int64" description="The request's"/>
+        <field name="revision" id="2" type="int64" description="0"/>
+        <field name="raftTerm" id="3" type="int64" description="0"/>
+        <field name="flags" id="4" type="ReplyFlags" description="None"/>
+        <data name="report" id="5" type="varBytes" description="See LineageDescriptor"/>
     </sbe:message>
     <sbe:message name="WatchCreatedReply" id="140" semanticType="REPLY" description="The watch exists">
         <field name="correlationId" id="1" type="int64" description="The request's"/>

@@ -29,6 +29,7 @@ import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.CloseSessionRequestEncoder;
 import io.stele.transport.codec.DowngradeAction;
+import io.stele.transport.codec.LineageRequestEncoder;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionRequestEncoder;
@@ -194,6 +195,11 @@ final class PermissionMatrixTest {
         WatchRequest watch = (WatchRequest) V3Calls.request("Watch", "create_request{key:'k/a'}");
         return List.of(
                 fixed(Role.ANONYMOUS, Status.Code.OK, PingRequestEncoder.TEMPLATE_ID, PingRequestEncoder.BLOCK_LENGTH),
+                fixed(
+                        Role.ANONYMOUS,
+                        Status.Code.UNIMPLEMENTED,
+                        LineageRequestEncoder.TEMPLATE_ID,
+                        LineageRequestEncoder.BLOCK_LENGTH),
                 fixed(
                         Role.NO_ROLE,
                         Status.Code.OK,

@@ -253,6 +253,7 @@ final class Commands {
                     STATUS,
                     METRICS,
                     DIAGNOSTICS,
+                    LINEAGE,
                     SNAPSHOT,
                     HASH_KV,
                     DEFRAGMENT,

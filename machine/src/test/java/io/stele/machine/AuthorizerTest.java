@@ -62,7 +62,7 @@ class AuthorizerTest {
                 RequestType.METRICS,
                 RequestType.AUTHENTICATE);
         assertEquals(open, allowedTypes(Principal.ANONYMOUS));
-        open.addAll(List.of(RequestType.STATUS, RequestType.MEMBER_LIST));
+        open.addAll(List.of(RequestType.STATUS, RequestType.MEMBER_LIST, RequestType.LINEAGE));
         assertEquals(open, allowedTypes(Principal.PROBE));
         open.addAll(List.of(
                 RequestType.OPEN_SESSION,

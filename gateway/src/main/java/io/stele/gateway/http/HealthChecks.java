@@ -32,6 +32,8 @@ final class HealthChecks {
 
     private static final String DISK_HANGS = DISK_STALL + ": the disk hangs";
 
+    private static final String LOST = "stele: cluster origin mismatch";
+
     private final NodeCalls node;
     private final String version;
     private final HealthCounts counts;
@@ -51,7 +53,9 @@ final class HealthChecks {
         List<String> excluded = parameters.getOrDefault("exclude", List.of());
         status(status -> {
             String alarm = alarm(status, excluded);
-            if (alarm != null) {
+            if (error(status, LOST) != null) {
+                sendHealth(call, error(status, LOST));
+            } else if (alarm != null) {
                 sendHealth(call, alarm + lostWrites(status));
             } else if (status.getLeader() == 0 && !serializable) {
                 sendHealth(call, "RAFT NO LEADER" + lostWrites(status));
@@ -87,8 +91,12 @@ final class HealthChecks {
 
     /** Why the member's state is no longer updated, or null. A member that is merely slow makes progress. */
     private static String diskStall(StatusResponse status) {
+        return error(status, DISK_STALL);
+    }
+
+    private static String error(StatusResponse status, String prefix) {
         return status.getErrorsList().stream()
-                .filter(error -> error.startsWith(DISK_STALL))
+                .filter(error -> error.startsWith(prefix))
                 .findFirst()
                 .orElse(null);
     }

@@ -16,6 +16,7 @@ public enum Availability {
     /** Unlike in etcd a learner serves it, so that a client that knows only learners finds the voters. */
     DISCOVERY(Source.ANY_PORT, OnLearner.SERVE, OnCorruption.SERVE_UNLESS_FENCED),
 
+    PEERS(Source.PEER_PORT, OnLearner.SERVE, OnCorruption.SERVE),
     ALWAYS(Source.CLIENT_PORT, OnLearner.SERVE, OnCorruption.SERVE),
     ALWAYS_ON_ANY_PORT(Source.ANY_PORT, OnLearner.SERVE, OnCorruption.SERVE);
 
@@ -26,7 +27,10 @@ public enum Availability {
         /** Also a client listener, directly or forwarded by a follower. */
         CLIENT_PORT,
         /** Also the peer TCP port: joining and removed members need the request. */
-        ANY_PORT
+        ANY_PORT,
+
+        /** Only the peer TCP port. */
+        PEER_PORT
     }
 
     /** What a learner does with a client's request. */
@@ -36,7 +40,7 @@ public enum Availability {
         SERVE
     }
 
-    /** What a member does when it is fenced, or when the members' states differ and no majority agrees. */
+    /** What a member does when it is fenced or lost, or when the members' states differ and no majority agrees. */
     public enum OnCorruption {
         REFUSE,
         SERVE_UNLESS_FENCED,

@@ -27,6 +27,7 @@ import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseLeasesRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.transport.codec.LineageRequestDecoder;
 import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
 import io.stele.transport.codec.MetricsRequestDecoder;
@@ -451,6 +452,15 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.WATCH,
+            Effect.NONE,
+            QuotaCost.NONE),
+    LINEAGE(
+            LineageRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.PEERS,
+            Validator.NONE,
+            Permission.USER_OR_PROBE,
             Effect.NONE,
             QuotaCost.NONE),
     DIAGNOSTICS(

@@ -6,6 +6,9 @@ import io.stele.membership.Membership;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
+import io.stele.server.node.lineage.LineageFile;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberHistory;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
@@ -34,12 +37,14 @@ final class ForceNewCluster {
     private static final int ENTRIES_AT_ONCE = 1024;
 
     private final MemberMetadata metadata;
+    private final LineageFile lineage;
     private final Wal wal;
     private final PageStore store;
     private final StateMachine machine;
     private final long memberId;
 
-    ForceNewCluster(MemberMetadata metadata, Wal wal, OpenState state) {
+    ForceNewCluster(MemberMetadata metadata, LineageFile lineage, Wal wal, OpenState state) {
+        this.lineage = lineage;
         this.metadata = metadata;
         this.wal = wal;
         store = state.store();
@@ -67,13 +72,13 @@ final class ForceNewCluster {
                     "--force-new-cluster: this member was removed from its cluster and lacks later"
                             + " writes; use another member or restore a snapshot");
         }
-        metadata.saveOrigin(origin); // first, so that no crash leaves the new history under the old origin
+        supersede(config);
+        metadata.saveOrigin(origin); // before the state, so that no crash leaves the new history under the old origin
         if (membership.memberIds().length > 1) {
             machine.members().keepOnly(memberId);
             StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
             LOG.warn(
-                    "--force-new-cluster removed members {}; delete their data directories and never"
-                            + " start them again",
+                    "--force-new-cluster removed members {}; move their data directories away before they start again",
                     others(membership));
         }
         config.cluster().movedMembers().stream()
@@ -90,6 +95,18 @@ final class ForceNewCluster {
         }
         store.checkpoint(); // makes the applied state durable before the WAL is released
         clearVoteFloor();
+    }
+
+    /** Before the origin changes, because a crash would then lose the one that is superseded. */
+    private void supersede(ServerConfig config) {
+        MemberHistory former = OwnHistory.of(config.cluster(), metadata, machine, List.of());
+        lineage.save(new LineageReport(former, lineage.read().after(former)));
+        if (former.isCopy() && former.members().size() > 1) {
+            LOG.warn(
+                    "--force-new-cluster runs at {}, which is not this member's listed address, so it is taken for a"
+                            + " copy and does not stop the other members",
+                    former.peerUrls());
+        }
     }
 
     /** In the same checkpoint as the removals: at its new address, a copy must never know its original's peers. */

@@ -2,9 +2,11 @@ package io.stele.server.node;
 
 import io.stele.backup.agent.BackupAgent;
 import io.stele.consensus.Raft;
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
+import io.stele.server.config.ClusterConfig;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.CycleQuota;
@@ -20,8 +22,13 @@ import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.leadership.WarmUpPolicy;
+import io.stele.server.node.lineage.Lineage;
+import io.stele.server.node.lineage.LineageFile;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberHistory;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.LineageCheck;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.metadata.MemberMetadata;
@@ -57,6 +64,8 @@ public final class Node implements AutoCloseable {
     private final StateStore state;
     private final PeerRegistry peers;
     private final NodeCounters counters;
+    private final LineageCheck lineage;
+    private final CycleTime time;
     private final RequestPipeline pipeline;
     private final NodeAgent nodeAgent;
     private final SyncAgent syncAgent;
@@ -66,6 +75,10 @@ public final class Node implements AutoCloseable {
     private final BackgroundBudget backgroundBudget;
     private final BackupFeed backupFeed;
     private final BackupAgent backupAgent;
+
+    /** Only in the simulator: a release that knows no lineages. */
+    private final boolean isOlderRelease;
+
     private boolean clean;
 
     private Node(
@@ -75,15 +88,16 @@ public final class Node implements AutoCloseable {
             PeerLink peerLink,
             ClientLink clientLink) {
         files = context.files;
+        isOlderRelease = context.featureLevel < FeatureLevel.LINEAGE;
         identity = storage.identity();
         metadata = storage.metadata();
         wal = storage.wal();
         syncAgent = new SyncAgent(wal, metadata, context.clock);
         backgroundBudget = new BackgroundBudget(context.clock.nanoTime());
         checkpointAgent = new CheckpointAgent(wal, context.clock, backgroundBudget);
-        spaceAgent = new SpaceAgent(metadata, wal, storage.space());
+        spaceAgent = new SpaceAgent(metadata, storage.lineage(), wal, storage.space());
 
-        CycleTime time = new CycleTime(context.clock, new CycleQuota(context.cycleQuotaNs));
+        time = new CycleTime(context.clock, new CycleQuota(context.cycleQuotaNs));
         state = new StateStore(
                 storage.exchange(),
                 storage.space(),
@@ -110,13 +124,33 @@ public final class Node implements AutoCloseable {
         Diagnostics diagnostics = new Diagnostics(
                 config, log, state, peers, backup::status, context.threadUsage, context.requestTraces, time.nanoTime());
         counters = diagnostics.counters();
-        pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
+        lineage = lineageCheck(context, storage, diagnostics);
+        pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics, lineage);
         nodeAgent = new NodeAgent(
-                new Owners(config, time, log, state, peers, pipeline, diagnostics, backup),
+                new Owners(config, time, log, state, peers, pipeline, diagnostics, backup, lineage),
                 metadata,
                 new SnapshotReceiver(
                         log, state, peers, checkpointAgent, writerAgent, storage.exchange(), counters.snapshots()),
                 context.cpuClock);
+    }
+
+    private LineageCheck lineageCheck(NodeContext context, StorageRecovery.Recovered storage, Diagnostics diagnostics) {
+
+        ClusterConfig cluster = context.config.cluster();
+        List<MemberRecord> seedMembers = storage.seedMembers();
+        LineageFile file = storage.lineage();
+        return new LineageCheck(
+                isOlderRelease ? null : context.lineageProbe,
+                () -> OwnHistory.of(cluster, metadata, state.machine(), seedMembers),
+                isOlderRelease ? Lineage.NONE : file.read(),
+                report -> {
+                    file.stage(report);
+                    spaceAgent.wake();
+                },
+                peers,
+                memberId -> diagnostics.peerMonitor().isActive(memberId, time.nanoTime()),
+                state.integrity(),
+                time.nanoTime());
     }
 
     /** Recovers the node from its disk. Damage is a {@link StorageException}; a failure leaves nothing open. */
@@ -261,6 +295,23 @@ public final class Node implements AutoCloseable {
     /** Whether the last checkpoint covers the current member list. */
     public boolean areMembersDurable() {
         return state.durableMemberChanges() == state.machine().members().changeCount();
+    }
+
+    /** Whether a recovery or restore has declared this member lost, so that it serves no requests; any thread. */
+    public boolean isLost() {
+        return state.lostReason() != null;
+    }
+
+    /** This member's history and lineage, at most a few seconds old; any thread. */
+    public LineageReport lineage() {
+        return lineage.published();
+    }
+
+    /** What the peer port answers to a probe; for the simulator, on the thread that runs the agents. */
+    public LineageReport answerProbe(MemberHistory sender) {
+        return isOlderRelease
+                ? LineageReport.ofOlderRelease(identity.clusterId(), identity.memberId())
+                : lineage.answer(sender, time.nanoTime());
     }
 
     /** Whether the member is fenced: it serves no requests until it has installed a snapshot. Any thread. */

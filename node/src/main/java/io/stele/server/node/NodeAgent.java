@@ -24,6 +24,7 @@ import io.stele.server.node.maintenance.FeatureLevelUpgrade;
 import io.stele.server.node.maintenance.IndexBuilder;
 import io.stele.server.node.maintenance.StopQueueKeeper;
 import io.stele.server.node.member.IncarnationHandshake;
+import io.stele.server.node.member.LineageCheck;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.member.ProvisionalPeers;
 import io.stele.server.node.metadata.MemberMetadata;
@@ -82,6 +83,7 @@ public final class NodeAgent implements Agent {
     private final StopQueueKeeper stopQueue;
     private final Checkpoints checkpoints;
     private final BackupHooks backup;
+    private final LineageCheck lineage;
     private final LogListener logOutput = new LogOutput();
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
     private long lastCycleNs;
@@ -106,6 +108,7 @@ public final class NodeAgent implements Agent {
         pipeline = owners.pipeline();
         diagnostics = owners.diagnostics();
         backup = owners.backup();
+        lineage = owners.lineage();
 
         long nowNs = time.advance();
         SnapshotSenders snapshots = new SnapshotSenders(
@@ -295,6 +298,7 @@ public final class NodeAgent implements Agent {
     private int runTimers(long nowNs) {
         areTimersDue = false;
         diagnostics.onTick(disk.stall(), disk.slowness(), disk.fsyncWaitNs(), nowNs);
+        lineage.onTick(nowNs);
         stopQueue.onTick(nowNs);
         warmUp.onTick(nowNs);
         warmUp.onApplied(state.machine().revision(), status.ready() && status.appliedIndex() >= traffic.leaderCommit());
@@ -351,7 +355,7 @@ public final class NodeAgent implements Agent {
 
     private void publishStatus(long nowNs) {
         long appliedIndex = state.machine().appliedIndex();
-        boolean led = raft.isLed();
+        boolean led = raft.isLed() && state.lostReason() == null;
         boolean ready = led && state.serves() && raft.commitIndex() > 0 && appliedIndex >= raft.commitIndex();
         status = new NodeStatus(
                 ready,

@@ -10,6 +10,7 @@ import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.SpaceListener;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.diagnostics.RequestTraces;
+import io.stele.server.node.lineage.LineageProbe;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.platform.ThreadUsage;
@@ -37,6 +38,7 @@ public final class NodeContext {
     Supplier<Joining> joining = () -> {
         throw new IllegalStateException("no cluster to join is configured");
     };
+    LineageProbe lineageProbe;
     NanoClock clock;
     NanoClock cpuClock = () -> 0;
     Supplier<ThreadUsage> threadUsage = () -> ThreadUsage.UNKNOWN;
@@ -96,6 +98,12 @@ public final class NodeContext {
     /** Asked when the node is to join an existing cluster and has not yet got its state. */
     public NodeContext joining(Supplier<Joining> value) {
         joining = value;
+        return this;
+    }
+
+    /** How the node probes its peers' addresses; null for a node that sends no probes. */
+    public NodeContext lineageProbe(LineageProbe value) {
+        lineageProbe = value;
         return this;
     }
 

@@ -4,6 +4,7 @@ import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.LineageCheck;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.settings.NodeConfig;
@@ -18,4 +19,5 @@ record Owners(
         PeerRegistry peers,
         RequestPipeline pipeline,
         Diagnostics diagnostics,
-        BackupHooks backup) {}
+        BackupHooks backup,
+        LineageCheck lineage) {}

@@ -10,6 +10,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
 import io.stele.server.node.agent.SpaceGuard;
 import io.stele.server.node.identity.OriginRules;
+import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeIdentity;
@@ -68,6 +69,7 @@ final class StorageRecovery implements AutoCloseable {
     record Recovered(
             NodeIdentity identity,
             MemberMetadata metadata,
+            LineageFile lineage,
             Wal wal,
             SnapshotInstall exchange,
             OpenState state,
@@ -111,9 +113,10 @@ final class StorageRecovery implements AutoCloseable {
                 setAside);
         openLogAndState();
         metadata.saveOrigin(origin());
+        LineageFile lineage = new LineageFile(files);
         if (config.cluster().forcesNew()) {
             forkBackup();
-            new ForceNewCluster(metadata, wal, state).begin(config, drawOrigin(ClusterOrigin.Status.SETTLED));
+            new ForceNewCluster(metadata, lineage, wal, state).begin(config, drawOrigin(ClusterOrigin.Status.SETTLED));
             state.close();
             state = exchange.open();
         }
@@ -122,7 +125,7 @@ final class StorageRecovery implements AutoCloseable {
         wal.releaseTo(appliedIndex(), Math.max(context.walRetainedBytes, backupBytes));
         SpaceGuard space =
                 new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener, setAside::reclaim);
-        return new Recovered(identity, metadata, wal, exchange, state, space, seedMembers, appliedIndex());
+        return new Recovered(identity, metadata, lineage, wal, exchange, state, space, seedMembers, appliedIndex());
     }
 
     /** A new directory draws an origin. A sole voter needs no other member's agreement. */

@@ -3,10 +3,14 @@ package io.stele.server.sim;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.node.Joining;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberHistory;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.NanoClock;
 
@@ -20,14 +24,18 @@ public final class Testbed {
     private final SimPeerNetwork network;
     private final List<InitialMember> initial;
     private final List<SimHost> initialHosts;
+    private final List<SimHost> hosts = new ArrayList<>();
+    private final SimPeerFaults faults;
 
     /** Stopped hosts with empty disks, named m1, m2 and so on, whose flags bootstrap one cluster. */
     public Testbed(int count, NanoClock clock, SimPeerFaults faults) {
+        this.faults = faults;
         network = new SimPeerNetwork(clock, faults);
         initial = IntStream.rangeClosed(1, count).mapToObj(i -> member("m" + i)).toList();
         initialHosts = initial.stream()
                 .map(self -> new SimHost(self, initial, null, network))
                 .toList();
+        hosts.addAll(initialHosts);
     }
 
     public SimPeerNetwork network() {
@@ -41,8 +49,23 @@ public final class Testbed {
     /** A stopped host for a member that was added. {@code joining} is what the cluster tells it. */
     public SimHost addHost(String name, Joining joining) {
         List<InitialMember> known = new ArrayList<>(initial);
+        known.remove(member(name)); // it may take a former member's name and address
         known.add(member(name));
-        return new SimHost(member(name), known, joining, network);
+        SimHost host = new SimHost(member(name), known, joining, network);
+        hosts.add(host);
+        return host;
+    }
+
+    /** The peer TCP ports, for {@code NodeContext.lineageProbe}. The process that advertises a URL answers at once. */
+    public CompletableFuture<LineageReport> probe(List<String> peerUrls, MemberHistory sender) {
+        return CompletableFuture.completedFuture(hosts.stream()
+                .filter(host -> host.node() != null
+                        && !Collections.disjoint(host.node().lineage().member().peerUrls(), peerUrls)
+                        && faults.isConnected(sender.memberId(), host.memberId())
+                        && faults.isConnected(host.memberId(), sender.memberId()))
+                .findFirst()
+                .map(host -> host.node().answerProbe(sender))
+                .orElse(null));
     }
 
     /** A stopped host without a peer port. */

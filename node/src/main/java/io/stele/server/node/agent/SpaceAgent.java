@@ -1,22 +1,25 @@
 package io.stele.server.node.agent;
 
+import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.Wal;
 import org.agrona.concurrent.Agent;
 
 /**
  * Prepares WAL segments, so that the node thread never waits for zeros to reach the disk, and measures the free disk
- * space. It also saves the superblock's staged updates. It has its own thread because a checkpoint takes long, and a
+ * space. It also saves the staged superblock and lineage. It has its own thread because a checkpoint takes long, and a
  * busy node needs segments meanwhile.
  */
 public final class SpaceAgent implements Agent {
     private final MemberMetadata metadata;
+    private final LineageFile lineage;
     private final Wal wal;
     private final SpaceGuard space;
     private Wakeable node = Wakeable.NEVER_ASLEEP;
     private Wakeable self = Wakeable.NEVER_ASLEEP;
 
-    public SpaceAgent(MemberMetadata metadata, Wal wal, SpaceGuard space) {
+    public SpaceAgent(MemberMetadata metadata, LineageFile lineage, Wal wal, SpaceGuard space) {
+        this.lineage = lineage;
         this.metadata = metadata;
         this.wal = wal;
         this.space = space;
@@ -40,7 +43,7 @@ public final class SpaceAgent implements Agent {
 
     @Override
     public int doWork() {
-        int workCount = 0;
+        int workCount = lineage.saveStaged() ? 1 : 0;
         if (metadata.saveStaged()) {
             workCount++;
             node.wake();

@@ -24,7 +24,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/** Observes the node for logs, metrics and the status page. It never changes what the node does. */
+/** Observes the node for logs, metrics and the status page. It decides nothing. */
 public final class Diagnostics {
     private static final long PEER_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -134,7 +134,9 @@ public final class Diagnostics {
         lastTickNs = nowNs;
         stalls.onTick(fsyncWaitNs, nowNs);
         quorum.onDisk(diskStall, diskSlowness);
-        quorum.onTick(nowNs);
+        if (state.lostReason() == null) { // it has no quorum by intent
+            quorum.onTick(nowNs);
+        }
         stats.window().onTick(nowNs);
         if (nowNs - nextPeerCheckNs >= 0) {
             nextPeerCheckNs = nowNs + PEER_CHECK_INTERVAL_NS;

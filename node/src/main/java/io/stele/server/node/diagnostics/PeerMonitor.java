@@ -76,7 +76,8 @@ public final class PeerMonitor {
         }
     }
 
-    boolean isActive(long memberId, long nowNs) {
+    /** Whether the member has sent a frame lately, and has not stopped since. */
+    public boolean isActive(long memberId, long nowNs) {
         Peer peer = tracked.get(memberId);
         return memberId == raft.memberId()
                 || (peer != null && peer.hadContact && !peer.isStopped && nowNs - peer.heardNs < SILENT_NS);

@@ -143,7 +143,9 @@ public final class Reports {
         if (state.isDiskFull()) {
             errors.add("NOSPACE: the disk of this member is nearly full: writes are refused until it has room");
         }
-        if (quorum.problem() != null) {
+        if (state.lostReason() != null) {
+            errors.add("stele: " + state.lostReason());
+        } else if (quorum.problem() != null) {
             errors.add("stele: " + quorum.problem());
         }
         if (!raft.isLed() && !raft.isLeader()) {

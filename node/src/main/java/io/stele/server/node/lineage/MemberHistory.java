@@ -48,7 +48,8 @@ public record MemberHistory(
         return members.stream().anyMatch(member -> member.memberId() == id);
     }
 
-    boolean listsAt(long id, List<String> urls) {
+    /** Whether its member list has that member at one of these URLs. */
+    public boolean listsAt(long id, List<String> urls) {
         return members.stream()
                 .anyMatch(member -> member.memberId() == id && !Collections.disjoint(member.peerUrls(), urls));
     }

@@ -11,6 +11,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.node.identity.Relation;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
+import io.stele.transport.SendResult;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;
@@ -49,6 +50,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final Long2ObjectHashMap<PeerVersion> versions = new Long2ObjectHashMap<>();
     private final LongHashSet acknowledgedBy = new LongHashSet();
     private final LongHashSet refused = new LongHashSet();
+    private final ForeignMembers foreign = new ForeignMembers();
     private final RequestedMoves requestedMoves = new RequestedMoves();
     private final Long2ObjectHashMap<Relation> relations = new Long2ObjectHashMap<>();
 
@@ -61,6 +63,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private long graceEndNs;
     private long changesSeen;
     private boolean encryptsDatagrams;
+    private boolean isIsolated;
 
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
     public PeerRegistry(long selfId, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
@@ -165,6 +168,15 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         }
     }
 
+    /** From now on no frame is sent or delivered, so this member is part of no quorum and its data stays as it is. */
+    void isolate() {
+        isIsolated = true;
+    }
+
+    ForeignMembers foreign() {
+        return foreign;
+    }
+
     RequestedMoves requestedMoves() {
         return requestedMoves;
     }
@@ -219,7 +231,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     @Override
     public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
-        return link.send(memberId, streamKind, buffer, offset, length);
+        return isIsolated ? SendResult.NOT_CONNECTED : link.send(memberId, streamKind, buffer, offset, length);
     }
 
     @Override
@@ -283,7 +295,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     @Override
     public int refusedCount() {
-        return refused.size();
+        return isIsolated ? Math.max(1, others.size()) : refused.size() + foreign.countWithout(this::isRefused);
     }
 
     @Override
@@ -305,11 +317,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     public int poll(PeerHandler handler, int limit) {
-        return link.poll(handler, limit);
+        return link.poll(isIsolated ? DroppedFrames.INSTANCE : handler, limit);
     }
 
     public int pollUrgent(PeerHandler handler, int limit) {
-        return link.pollUrgent(handler, limit);
+        return link.pollUrgent(isIsolated ? DroppedFrames.INSTANCE : handler, limit);
     }
 
     public boolean hasArrivals() {

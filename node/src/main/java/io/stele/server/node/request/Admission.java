@@ -59,7 +59,7 @@ final class Admission {
             return request.origin() == Origin.PEER_PORT ? ApiError.NOT_ON_PEER_PORT : ApiError.UNIMPLEMENTED;
         }
         if (!state.serves() && !isServedDespiteCorruption(request)) {
-            return state.isFenced() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
+            return state.isFencedOrLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
         }
         boolean asksLearner =
                 request.origin() != Origin.INTERNAL && raft.membership().isLearner(raft.memberId());
@@ -89,13 +89,14 @@ final class Admission {
             case INTERNAL -> request.principal().kind() == Principal.Kind.INTERNAL;
             case CLIENT_PORT -> request.origin() != Origin.PEER_PORT;
             case ANY_PORT -> true;
+            case PEER_PORT -> request.origin() == Origin.PEER_PORT;
         };
     }
 
     boolean isServedDespiteCorruption(Envelope request) {
         return switch (request.type().availability().onCorruption()) {
             case REFUSE -> false;
-            case SERVE_UNLESS_FENCED -> !state.isFenced();
+            case SERVE_UNLESS_FENCED -> !state.isFencedOrLost();
             case SERVE -> true;
         };
     }

@@ -37,7 +37,8 @@ final class Handlers {
             HeldRequests heldChanges,
             AccessControl access,
             FairShare fairShare,
-            LongReplies longReplies) {}
+            LongReplies longReplies,
+            LineageRequests lineage) {}
 
     Handlers(
             Shared shared,
@@ -82,6 +83,7 @@ final class Handlers {
             case STATUS -> reports.status(request);
             case AUTHENTICATE -> shared.access.login(request, nowNs);
             case DIAGNOSTICS -> reports.diagnostics(request, shared.fairShare.accounts(), nowNs);
+            case LINEAGE -> shared.lineage.answer(request, nowNs);
             case METRICS -> reports.metrics(request);
             case DEFRAGMENT -> reports.defragmented(request);
             case WATCH_CREATE -> stream(request, () -> shared.watches.create(request, nowNs));

@@ -16,6 +16,7 @@ import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.lease.LeaseKeeper;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.LineageCheck;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -91,7 +92,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             NodeConfig config,
             ReplicatedLog log,
             Peers peers,
-            Diagnostics diagnostics) {
+            Diagnostics diagnostics,
+            LineageCheck lineage) {
         this.clients = clients;
         flushClients = clients::flush;
         this.state = state;
@@ -130,7 +132,17 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         leases = new LeaseRequests(state, leaseKeeper, keepAlives, responder, counters, this::submit);
         watches = new WatchRequests(config, raft, state, responder, time.source());
         handlers = new Handlers(
-                new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access, fairShare, longReplies),
+                new Handlers.Shared(
+                        watches,
+                        leases,
+                        members,
+                        reads,
+                        held,
+                        heldChanges,
+                        access,
+                        fairShare,
+                        longReplies,
+                        new LineageRequests(lineage, responder)),
                 diagnostics.reports(responder, watches.hub(), pending::count),
                 responder,
                 counters,

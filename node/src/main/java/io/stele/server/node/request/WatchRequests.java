@@ -152,7 +152,7 @@ final class WatchRequests implements WatchOutput {
         restingNs = 0;
         if (!state.serves()) {
             if (hub.watchCount() > 0) {
-                hub.endAll(state.isFenced() ? ApiError.UNHEALTHY : ApiError.CORRUPT);
+                hub.endAll(state.isFencedOrLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT);
             }
             return 0;
         }

@@ -3,9 +3,16 @@ package io.stele.server.node.snapshot;
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.machine.MachineRestore;
+import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.record.MachineMetadata;
+import io.stele.machine.record.MemberRecord;
 import io.stele.machine.record.TreeIds;
 import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.node.lineage.Lineage;
+import io.stele.server.node.lineage.LineageFile;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberHistory;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.platform.LinuxPageCache;
 import io.stele.server.platform.NativeLibraries;
@@ -13,12 +20,14 @@ import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.BulkLoad;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
@@ -35,6 +44,7 @@ public final class SnapshotRestore {
     private final String name;
     private final LongUnaryOperator revisionBump;
     private final boolean marksCompacted;
+    private boolean supersedesSource;
 
     /**
      * Restores from any source.
@@ -65,6 +75,12 @@ public final class SnapshotRestore {
     public SnapshotRestore(
             SnapshotReader snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
         this(new SteleSnapshotSource(snapshot), cluster, name, revisionBump, marksCompacted);
+    }
+
+    /** Whether to give up the snapshot's other members, if the new member has the peer URL of one of them. */
+    public SnapshotRestore supersedesSource(boolean value) {
+        supersedesSource = value;
+        return this;
     }
 
     /** The new member and what it starts with. */
@@ -108,6 +124,9 @@ public final class SnapshotRestore {
             NodeIdentity identity = NodeIdentity.of(cluster, name, new SecureRandom().nextLong())
                     .restoredFrom(snapshot.fingerprint());
             long bump = revisionBump.applyAsLong(MachineRestore.revision(store));
+            if (supersedesSource) {
+                supersedeSource(store, files);
+            }
             MachineRestore.begin(store, identity.initialMembers(cluster), bump, marksCompacted);
             store.checkpoint();
             LinuxPageCache.INSTANCE.load(true); // an exit during the load would leave a temporary file
@@ -115,6 +134,20 @@ public final class SnapshotRestore {
             member.complete(identity, metadata.appliedIndex(), metadata.appliedTerm(), metadata.featureLevel());
             return new Result(identity, store.tree(TreeIds.KEYS).entryCount(), metadata.revision());
         }
+    }
+
+    /** A state has no origin, so only its member IDs tell its history. */
+    private void supersedeSource(PageStore store, DiskFileStore files) {
+        List<MemberRecord> members = MemberTable.in(store).members();
+        List<String> urls =
+                cluster.advertisePeerUrls().stream().map(ListenUrl::toString).toList();
+        int level = new MachineMetadata(store.userMetadata()).featureLevel();
+        members.stream()
+                .map(member -> new MemberHistory(0, ClusterOrigin.UNDRAWN, member.memberId(), urls, members, level))
+                .filter(former -> !former.isCopy())
+                .findFirst()
+                .ifPresent(
+                        former -> new LineageFile(files).save(new LineageReport(former, Lineage.NONE.after(former))));
     }
 
     /** Returns the directory to its previous state: missing or empty. */

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
  *       until it has installed a snapshot. It keeps its log and its vote. Fencing survives a restart.
  *   <li>Corrupt cluster: the states differ and no majority agrees. All members refuse requests until an operator has
  *       removed enough of them for a majority to agree.
+ *   <li>Lost: a recovery or restore has continued the cluster without this member, which refuses requests for good.
  * </ul>
  */
 public final class StateIntegrity {
@@ -20,6 +21,7 @@ public final class StateIntegrity {
     private final MemberMetadata metadata;
     private volatile boolean fenced;
     private volatile boolean corrupt;
+    private volatile String lostReason;
     private volatile long fencedCount;
     private long agreementCount;
 
@@ -49,6 +51,15 @@ public final class StateIntegrity {
     /** How often a majority was found to have one state. */
     public long agreementCount() {
         return agreementCount;
+    }
+
+    String lostReason() {
+        return lostReason;
+    }
+
+    public void onLost(String reason) {
+        lostReason = reason;
+        LOG.error("{}", reason);
     }
 
     boolean isDiverged() {

@@ -91,6 +91,11 @@ public final class StateStore implements StateView, AutoCloseable {
     }
 
     @Override
+    public String lostReason() {
+        return integrity.lostReason();
+    }
+
+    @Override
     public boolean isClusterCorrupt() {
         return integrity.isClusterCorrupt();
     }

@@ -13,6 +13,14 @@ public interface StateView {
     /** Whether the state has diverged or is unreadable, and waits for a snapshot; any thread. */
     boolean isFenced();
 
+    /** The operator's text for a member that a recovery has declared lost; null for any other. Any thread. */
+    String lostReason();
+
+    /** Whether this member is the reason that it does not serve, so that clients should try another. */
+    default boolean isFencedOrLost() {
+        return isFenced() || lostReason() != null;
+    }
+
     /** Whether the members' states differ and no majority agrees; any thread. */
     boolean isClusterCorrupt();
 
@@ -48,7 +56,7 @@ public interface StateView {
 
     /** Whether clients may be served from this state. */
     default boolean serves() {
-        return !isFenced() && !isClusterCorrupt();
+        return !isFencedOrLost() && !isClusterCorrupt();
     }
 
     /** Free bytes on the data disk. */

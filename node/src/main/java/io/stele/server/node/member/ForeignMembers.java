@@ -1,0 +1,71 @@
+package io.stele.server.node.member;
+
+import io.stele.server.node.lineage.MemberHistory;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts and logs the running members of other histories that probes have found. */
+final class ForeignMembers {
+    private static final Logger LOG = LoggerFactory.getLogger(ForeignMembers.class);
+    private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Several rounds of probes, so a member that runs stays counted. */
+    private static final long AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    /** The sender of a probe chooses its ID. */
+    private static final int COUNT_MAX = 64;
+
+    private record Sighting(long seenNs, long loggedNs) {}
+
+    private final Long2ObjectHashMap<Sighting> sightings = new Long2ObjectHashMap<>();
+
+    void onLostMember(MemberHistory member, long nowNs) {
+        if (note(member.memberId(), nowNs)) {
+            LOG.error(
+                    "cluster origin mismatch: member {} of cluster {} still runs, although a recovery or restore has"
+                            + " declared it lost. With release 0.6.0 or older it may be serving its old data. Stop it,"
+                            + " and follow 'A member was declared lost' in docs/recovery.md",
+                    Long.toHexString(member.memberId()),
+                    Long.toHexString(member.clusterId()));
+        }
+    }
+
+    void onOtherCluster(MemberHistory own, MemberHistory other, List<String> peerUrls, long nowNs) {
+        if (note(other.memberId(), nowNs)) {
+            LOG.error(
+                    "cluster origin mismatch: member {} of cluster {} (origin {}) runs at the peer URL {} of cluster {}"
+                            + " (origin {}). Both may serve clients; follow 'Members refuse each other' in"
+                            + " docs/recovery.md",
+                    Long.toHexString(other.memberId()),
+                    Long.toHexString(other.clusterId()),
+                    other.origin(),
+                    String.join(",", peerUrls),
+                    Long.toHexString(own.clusterId()),
+                    own.origin());
+        }
+    }
+
+    void expire(long nowNs) {
+        sightings.values().removeIf(sighting -> nowNs - sighting.seenNs() >= AGE_NS_MAX);
+    }
+
+    int countWithout(LongPredicate isCounted) {
+        return (int)
+                sightings.keySet().stream().filter(id -> !isCounted.test(id)).count();
+    }
+
+    /** Returns whether a log line is due. */
+    private boolean note(long memberId, long nowNs) {
+        Sighting before = sightings.get(memberId);
+        if (before == null && sightings.size() == COUNT_MAX) {
+            return false;
+        }
+        boolean logs = before == null || nowNs - before.loggedNs() >= LOG_INTERVAL_NS;
+        sightings.put(memberId, new Sighting(nowNs, logs ? nowNs : before.loggedNs()));
+        return logs;
+    }
+}

@@ -1,0 +1,178 @@
+package io.stele.server.node.member;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.record.MemberRecord;
+import io.stele.server.node.lineage.Lineage;
+import io.stele.server.node.lineage.LineageProbe;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.LineageRule;
+import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.state.StateIntegrity;
+import io.stele.transport.PrintableText;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Sends this member's probes, and acts on what the {@link LineageRule} makes of the answers.
+ *
+ * <p>A member probes each peer once, for its lineage, and then whenever that peer is silent. A lost member of an older
+ * release sends no probes, so the new cluster looks for it at its old address.
+ */
+public final class LineageCheck {
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Target(long memberId, List<String> peerUrls) {}
+
+    private final LineageProbe probe;
+    private final Supplier<MemberHistory> history;
+    private final Consumer<LineageReport> store;
+    private final PeerRegistry peers;
+    private final LongPredicate isActive;
+    private final StateIntegrity integrity;
+    private final Map<Target, CompletableFuture<LineageReport>> pending = new LinkedHashMap<>();
+    private final LongHashSet answered = new LongHashSet();
+    private Lineage lineage;
+    private long nextRoundNs;
+    private volatile LineageReport published;
+
+    /**
+     * Stops the member at once if it was lost before this start.
+     *
+     * @param probe null to send none
+     * @param history this member as it is at the time of the call
+     * @param store has another thread save a report
+     */
+    public LineageCheck(
+            LineageProbe probe,
+            Supplier<MemberHistory> history,
+            Lineage stored,
+            Consumer<LineageReport> store,
+            PeerRegistry peers,
+            LongPredicate isActive,
+            StateIntegrity integrity,
+            long nowNs) {
+        this.probe = probe;
+        this.history = history;
+        this.store = store;
+        this.peers = peers;
+        this.isActive = isActive;
+        this.integrity = integrity;
+        lineage = stored.validFor(history.get());
+        published = report();
+        nextRoundNs = nowNs;
+        if (lineage.lostTo() != null) {
+            stopServing();
+        }
+    }
+
+    /** This member's report as of the last round of probes; any thread. */
+    public LineageReport published() {
+        return published;
+    }
+
+    /** Any process may have sent the probe, so it can raise the alert but changes nothing. */
+    public LineageReport answer(MemberHistory sender, long nowNs) {
+        LineageReport report = report();
+        if (lineage.hasGivenUp(sender) && !peers.knows(sender.memberId())) {
+            peers.foreign().onLostMember(sender, nowNs);
+        }
+        return report;
+    }
+
+    public void onTick(long nowNs) {
+        if (nowNs - nextRoundNs >= 0) {
+            nextRoundNs = nowNs + INTERVAL_NS;
+            peers.foreign().expire(nowNs);
+            published = report();
+            if (probe != null) {
+                sendProbes();
+            }
+        }
+        if (!pending.isEmpty()) {
+            takeAnswers(nowNs);
+        }
+    }
+
+    private void sendProbes() {
+        for (MemberRecord peer : peers.others()) {
+            if (!answered.contains(peer.memberId()) || !isActive.test(peer.memberId())) {
+                send(peer);
+            }
+        }
+        for (MemberHistory former : lineage.superseded()) {
+            if (former.featureLevel() < FeatureLevel.LINEAGE) {
+                former.members().stream().filter(this::hasUnlistedAddress).forEach(this::send);
+            }
+        }
+    }
+
+    private boolean hasUnlistedAddress(MemberRecord former) {
+        return published.member().members().stream()
+                .allMatch(member -> Collections.disjoint(member.peerUrls(), former.peerUrls()));
+    }
+
+    private void send(MemberRecord member) {
+        pending.computeIfAbsent(
+                new Target(member.memberId(), member.peerUrls()),
+                target -> probe.send(target.peerUrls(), published.member()));
+    }
+
+    private void takeAnswers(long nowNs) {
+        for (Target target : List.copyOf(pending.keySet())) {
+            LineageReport answer =
+                    pending.get(target).isDone() ? pending.remove(target).join() : null;
+            if (answer != null) {
+                onAnswer(target, answer, nowNs);
+            }
+        }
+    }
+
+    private void onAnswer(Target target, LineageReport answer, long nowNs) {
+        MemberHistory own = history.get();
+        MemberHistory other = answer.member();
+        boolean isListed = own.listsAt(target.memberId(), target.peerUrls());
+        MemberHistory lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
+        if (lineage.lostTo() != null) {
+            return; // its probes only keep the new cluster's alert raised
+        }
+        if (lostTo != null) {
+            change(lineage.withLostTo(lostTo));
+            stopServing();
+        } else if (isListed && LineageRule.sharesHistory(own, target.memberId(), other)) {
+            answered.add(target.memberId());
+            change(lineage.with(answer.lineage()));
+        } else if (lineage.hasGivenUp(other)) {
+            peers.foreign().onLostMember(other, nowNs);
+        } else if (isListed && LineageRule.isForeign(own, other)) {
+            peers.foreign().onOtherCluster(own, other, target.peerUrls(), nowNs);
+        }
+    }
+
+    private void change(Lineage next) {
+        if (!next.equals(lineage)) {
+            lineage = next;
+            store.accept(report());
+        }
+    }
+
+    private void stopServing() {
+        peers.isolate();
+        integrity.onLost("cluster origin mismatch: this member was declared lost when the cluster was recovered or"
+                + " restored at "
+                + PrintableText.of(String.join(",", lineage.lostTo().peerUrls()))
+                + "; it keeps its data and serves no requests; follow 'A member was declared lost' in"
+                + " docs/recovery.md");
+    }
+
+    private LineageReport report() {
+        return new LineageReport(history.get(), lineage);
+    }
+}

@@ -1,0 +1,292 @@
+package io.stele.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.server.node.SimCluster.Member;
+import io.stele.server.node.lineage.Lineage;
+import io.stele.server.node.lineage.LineageFile;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberHistory;
+import io.stele.storage.file.FileStore;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.MemberOperation;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.MetricsReplyDecoder;
+import io.stele.transport.codec.MetricsRequestEncoder;
+import io.stele.transport.peer.sim.SimPeerFaults;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The old members return after m1 has begun a new cluster without them. */
+@Tag("slow")
+final class LostMemberTest {
+    /** A peer counts as silent, and is then probed twice. */
+    private static final int PROBED_ROUNDS = 7_000;
+
+    @AutoClose
+    private SimCluster cluster;
+
+    @AutoClose
+    private SimCluster elsewhere;
+
+    private Member m1;
+    private Member m2;
+    private Member m3;
+    private long cutOffId;
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.CLUSTER_ORIGIN - 1, FeatureLevel.CLUSTER_ORIGIN, FeatureLevel.CURRENT})
+    void shouldStopForGoodWhicheverReleaseBeganTheCluster(int level) {
+        begin(level);
+        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(member -> member.featureLevel = FeatureLevel.CURRENT);
+        recover(m1);
+        m2.start();
+        m3.start();
+        awaitLost(m2, m3);
+        assertEquals(2, refusedPeers(m1));
+
+        m1.kill();
+        long lastIndex = m2.node.raft().lastIndex();
+        for (Member member : List.of(m2, m3)) {
+            member.host.cutPower(level);
+            member.start();
+            assertTrue(member.node.isLost());
+        }
+        cluster.rounds(1_000);
+        awaitLost(m2, m3);
+        assertEquals(lastIndex, m2.node.raft().lastIndex());
+        assertFalse(m2.node.raft().isLed());
+    }
+
+    @Test
+    void shouldStopMembersThatKeptServingAndLetTheOperatorGoBack() {
+        begin(FeatureLevel.CURRENT);
+        cutOffId = m1.id();
+        m1.kill();
+        recover(m1);
+        cluster.rounds(PROBED_ROUNDS);
+        assertEquals("ok", m2.putNow("owner", "old, later"));
+        cutOffId = 0;
+        awaitLost(m2, m3);
+
+        m2.kill();
+        recover(m2);
+        m2.killAndStart();
+        cluster.rounds(PROBED_ROUNDS);
+        assertEquals("old, later", m2.getNow("owner", false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.CLUSTER_ORIGIN - 1, FeatureLevel.CURRENT})
+    void shouldLearnItFromAHostThatJoinedAgainAtALostAddress(int level) {
+        begin(level);
+        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(member -> member.featureLevel = FeatureLevel.CURRENT);
+        recover(m1);
+        Member joined = rejoin("m2");
+        assertEquals(0, refusedPeers(m1) + refusedPeers(joined));
+        m1.kill();
+        joined.killAndStart();
+        m3.start();
+        awaitLost(m3);
+        assertEquals(1, refusedPeers(joined));
+        assertFalse(joined.node.isLost());
+    }
+
+    @Test
+    void shouldLearnItFromAnotherLostMember() {
+        recoverWithoutTheOthers();
+        m2.start();
+        awaitLost(m2);
+        m1.kill();
+        m3.start();
+        awaitLost(m3);
+    }
+
+    @Test
+    void shouldStopTheMembersOfBothHistoriesAfterTwoRecoveries() {
+        recoverWithoutTheOthers();
+        Member joined = rejoin("m2");
+        m1.kill();
+        joined.kill();
+        recover(joined);
+        m3.start();
+        awaitLost(m3);
+        m1.start();
+        awaitLost(m1);
+        assertEquals("ok", joined.putNow("owner", "third"));
+    }
+
+    @Test
+    void shouldStopOnAFullDiskAndSaveThatLater() {
+        recoverWithoutTheOthers();
+        cutOffId = m1.id();
+        cluster.ballastBytes = 0;
+        m2.disk.lose("ballast");
+        m2.start();
+        cluster.rounds(100);
+        m2.host.fillDisk(0);
+        cutOffId = 0;
+        awaitLost(m2);
+        assertFalse(m2.disk.names().contains(LineageFile.NAME));
+        m2.host.freeDisk();
+        cluster.rounds(2);
+        m2.killAndStart();
+        assertTrue(m2.node.isLost());
+    }
+
+    @Test
+    void shouldLearnItAgainAfterDamage() {
+        recoverWithoutTheOthers();
+        m2.start();
+        awaitLost(m2);
+        m2.kill();
+        m2.disk.flipBit(LineageFile.NAME, 20, 0);
+        m2.start();
+        awaitLost(m2);
+    }
+
+    @Test
+    void shouldAlertWhileMembersOfAnOlderReleaseRun() {
+        begin(FeatureLevel.LINEAGE - 1);
+        m1.kill();
+        m1.featureLevel = FeatureLevel.CURRENT;
+        recover(m1);
+        cluster.rounds(PROBED_ROUNDS);
+        assertEquals(2, refusedPeers(m1));
+        m2.kill();
+        m3.kill();
+        cluster.rounds(2 * PROBED_ROUNDS);
+        assertEquals(0, refusedPeers(m1));
+    }
+
+    @Test
+    void shouldStopForAnotherClusterOnlyIfItWasRestoredInAMembersPlace() {
+        begin(FeatureLevel.CURRENT);
+        MemberHistory former = m1.node.lineage().member();
+        m1.kill();
+        elsewhere = new SimCluster(1);
+        Member other = elsewhere.leader();
+        leadAllProbesTo(other);
+        assertEquals("ok", m2.putNow("owner", "still"));
+        assertEquals(1, refusedPeers(m2));
+
+        other.stop();
+        saveRecovery(other, former);
+        other.start();
+        awaitLost(m2, m3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"staging", "m3"})
+    void shouldNotStopForACopyEvenIfAListedNameLeadsToIt(String address) {
+        begin(FeatureLevel.CURRENT);
+        elsewhere = new SimCluster(3);
+        elsewhere.members.forEach(Member::kill);
+        Member copy = elsewhere.members.get(0);
+        copy.host.restore(m1.host.image());
+        copy.peerHost = address;
+        elsewhere.forcesNew = true;
+        elsewhere.lineageProbe = cluster.lineageProbe;
+        copy.start();
+        assertEquals("ok", elsewhere.leader().putNow("owner", "staging"));
+        elsewhere.rounds(PROBED_ROUNDS);
+        assertEquals(0, refusedPeers(m2));
+
+        leadAllProbesTo(copy);
+        cluster.members.forEach(member -> assertEquals("old", member.getNow("owner", false)));
+    }
+
+    @Test
+    void shouldIgnoreARecoveryThatCrashedBeforeItChangedTheOrigin() {
+        begin(FeatureLevel.CURRENT);
+        MemberHistory former = m1.node.lineage().member();
+        cluster.members.forEach(Member::kill);
+        saveRecovery(m1, former);
+        cluster.members.forEach(Member::start);
+        cluster.rounds(PROBED_ROUNDS);
+        cluster.members.forEach(member -> assertEquals("old", member.getNow("owner", false)));
+    }
+
+    private void begin(int level) {
+        SimPeerFaults faults = new SimPeerFaults() {
+            @Override
+            public boolean isConnected(long from, long to) {
+                return from != cutOffId && to != cutOffId;
+            }
+        };
+        cluster = new SimCluster(3, faults, 0, member -> member.featureLevel = level);
+        m1 = cluster.members.get(0);
+        m2 = cluster.members.get(1);
+        m3 = cluster.members.get(2);
+        assertEquals("ok", cluster.leader().putNow("owner", "old"));
+        cluster.until("m1 reports its origin and level", () -> {
+            MemberHistory history = m1.node.lineage().member();
+            return !history.origin().isProvisional() && history.featureLevel() == level;
+        });
+    }
+
+    private void recoverWithoutTheOthers() {
+        begin(FeatureLevel.CURRENT);
+        cluster.members.forEach(Member::kill);
+        recover(m1);
+    }
+
+    private void recover(Member member) {
+        cluster.forcesNew = true;
+        member.start();
+        cluster.forcesNew = false;
+        cluster.untilReady(member);
+    }
+
+    private Member rejoin(String name) {
+        assertEquals("ok", m1.change(MemberOperation.ADD, 0, "http://" + name + ":2380"));
+        Member joined = cluster.join(name, m1.idOf(name));
+        cluster.rounds(PROBED_ROUNDS);
+        assertEquals("ok", joined.putNow("owner", "new"));
+        return joined;
+    }
+
+    private static void saveRecovery(Member stopped, MemberHistory former) {
+        try (FileStore files = stopped.disk.mount()) {
+            new LineageFile(files).save(new LineageReport(former, Lineage.NONE.after(former)));
+        }
+    }
+
+    private void leadAllProbesTo(Member other) {
+        cluster.lineageProbe = (urls, sender) -> CompletableFuture.completedFuture(other.node.answerProbe(sender));
+        m2.restart();
+        m3.restart();
+        cluster.rounds(PROBED_ROUNDS);
+    }
+
+    private void awaitLost(Member... members) {
+        for (Member member : members) {
+            cluster.until(member.name + " is lost", member.node::isLost);
+            assertEquals(ApiError.UNHEALTHY.text(), member.putNow("owner", "lost"));
+            assertEquals(ApiError.UNHEALTHY.text(), member.getNow("owner", true));
+            assertTrue(refusedPeers(member) > 0);
+        }
+    }
+
+    private static int refusedPeers(Member member) {
+        MetricsRequestEncoder request = new MetricsRequestEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
+        member.send(request.buffer(), request.limit());
+        String page = new MetricsReplyDecoder()
+                .wrapAndApplyHeader(member.answerFrame(), 0, new MessageHeaderDecoder())
+                .page();
+        return Integer.parseInt(page.replaceFirst("(?s).*\nstele_refused_peers (\\d+).*", "$1"));
+    }
+}

@@ -1,0 +1,155 @@
+package io.stele.server.node.lineage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.storage.wal.ClusterOrigin;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
+
+/** A member's ID ends in the number of its host, so 2 and 12 are members that have had the same address. */
+final class LineageRuleTest {
+    private static final ClusterOrigin OLD = origin(1);
+    private static final MemberHistory M1 = member(7, OLD, 1, 1, 2, 3);
+    private static final MemberHistory M2 = member(7, OLD, 2, 1, 2, 3);
+    private static final LineageReport RECOVERED =
+            new LineageReport(member(7, origin(2), 1, 1), Lineage.NONE.after(M1));
+
+    @Test
+    void shouldStopAMemberThatTheSurvivorNeverHeardOf() {
+        assertEquals(M1, LineageRule.lostTo(member(7, OLD, 4, 1, 2, 3, 4), 1, RECOVERED));
+    }
+
+    @Test
+    void shouldNotBelieveACopyWithUnchangedFlagsAtAnotherMembersAddress() {
+        assertNull(LineageRule.lostTo(M2, 3, RECOVERED));
+    }
+
+    @Test
+    void shouldNotStopAClusterThatHasReplacedTheRecoveredMember() {
+        assertNull(LineageRule.lostTo(member(7, OLD, 2, 11, 2, 3), 11, RECOVERED));
+    }
+
+    @Test
+    void shouldNotStopALaterBootstrapWithTheSameIds() {
+        assertNull(LineageRule.lostTo(member(7, origin(3), 2, 1, 2, 3), 1, RECOVERED));
+    }
+
+    @Test
+    void shouldRecordNeitherACopyNorASoleMember() {
+        assertEquals(Lineage.NONE, Lineage.NONE.after(M1.at(urls(9))));
+        assertEquals(Lineage.NONE, Lineage.NONE.after(member(7, OLD, 1, 1)));
+    }
+
+    @Test
+    void shouldTellTwoLegacyHistoriesApartByTheirMembers() {
+        MemberHistory former = member(7, ClusterOrigin.LEGACY, 1, 1, 2, 3);
+        ClusterOrigin mixed = origin(2).with(ClusterOrigin.Status.LEGACY);
+        LineageReport first = new LineageReport(member(7, mixed, 1, 1, 12), Lineage.NONE.after(former));
+        LineageReport joined = new LineageReport(member(7, ClusterOrigin.LEGACY, 12, 1, 12), first.lineage());
+        assertEquals(former, LineageRule.lostTo(member(7, ClusterOrigin.LEGACY, 3, 1, 2, 3), 2, joined));
+        assertNull(LineageRule.lostTo(joined.member(), 1, first));
+        assertNull(LineageRule.lostTo(first.member(), 12, joined));
+    }
+
+    /** Any disk that ever existed may be recovered or restored, in place or as a copy, and may answer any probe. */
+    @Test
+    void shouldStopExactlyThePeersOfAMemberThatWasReplacedInPlace() {
+        int stoppedCount = 0;
+        for (int seed = 0; seed < 100; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            List<Disk> disks = new ArrayList<>();
+            ClusterOrigin first = random.nextBoolean() ? OLD : ClusterOrigin.LEGACY;
+            for (long id = 1; id <= 3; id++) {
+                disks.add(new Disk(0, new LineageReport(member(7, first, id, 1, 2, 3), Lineage.NONE), List.of()));
+            }
+            for (int history = 1; history <= 5; history++) {
+                beginCluster(history, disks, random);
+            }
+            for (Disk own : disks) {
+                for (Disk other : disks) {
+                    stoppedCount += check(own, other, seed) ? 1 : 0;
+                }
+            }
+        }
+        assertTrue(stoppedCount > 0);
+    }
+
+    @Test
+    void shouldDecodeWhatItEncodesAndNoPartOfIt() {
+        LineageReport report = new LineageReport(M2, RECOVERED.lineage().withLostTo(M1));
+        byte[] bytes = LineageDescriptor.encode(report);
+        assertEquals(report, LineageDescriptor.decode(bytes));
+        for (int length = Integer.BYTES; length < bytes.length; length++) {
+            byte[] part = Arrays.copyOf(bytes, length);
+            CRC32C crc = new CRC32C();
+            crc.update(part, Integer.BYTES, length - Integer.BYTES);
+            ByteBuffer.wrap(part).order(ByteOrder.LITTLE_ENDIAN).putInt((int) crc.getValue());
+            assertThrows(IllegalArgumentException.class, () -> LineageDescriptor.decode(part));
+        }
+    }
+
+    private record Disk(int history, LineageReport report, List<Disk> replaced) {}
+
+    private static void beginCluster(int history, List<Disk> disks, SplittableRandom random) {
+        Disk source = disks.get(random.nextInt(disks.size()));
+        MemberHistory former = source.report().member();
+        boolean isCopy = random.nextInt(3) == 0;
+        boolean restores = random.nextBoolean();
+        long host = isCopy ? former.memberId() % 10 % 3 + 1 : former.memberId() % 10;
+        MemberHistory known = restores && random.nextBoolean()
+                ? new MemberHistory(0, ClusterOrigin.UNDRAWN, former.memberId(), List.of(), former.members(), 0)
+                : former;
+        Lineage lineage = source.report().lineage().after(known.at(urls(host)));
+        List<Disk> replaced = new ArrayList<>(source.replaced());
+        if (!isCopy) {
+            replaced.add(source);
+        }
+        long[] ids = LongStream.rangeClosed(1, 3)
+                .map(each -> each == host && !restores && !isCopy ? former.memberId() : 10L * history + each)
+                .toArray();
+        for (long id : ids) {
+            MemberHistory member = member(restores ? 7L + history : former.clusterId(), origin(1L + history), id, ids);
+            disks.add(new Disk(history, new LineageReport(member, lineage), replaced));
+        }
+    }
+
+    private static boolean check(Disk own, Disk other, int seed) {
+        MemberHistory self = own.report().member();
+        boolean isGivenUp =
+                other.replaced().stream().anyMatch(disk -> disk.history() == own.history() && !disk.equals(own));
+        for (MemberRecord probed : self.members()) {
+            boolean isThere = probed.peerUrls().equals(other.report().member().peerUrls());
+            assertEquals(
+                    isGivenUp && isThere,
+                    LineageRule.lostTo(self, probed.memberId(), other.report()) != null,
+                    "seed " + seed);
+        }
+        return isGivenUp;
+    }
+
+    private static ClusterOrigin origin(long id) {
+        return new ClusterOrigin(id, ClusterOrigin.Status.SETTLED);
+    }
+
+    private static List<String> urls(long memberId) {
+        return List.of("http://m" + memberId % 10 + ":2380");
+    }
+
+    private static MemberHistory member(long clusterId, ClusterOrigin origin, long id, long... listed) {
+        List<MemberRecord> members = LongStream.of(listed)
+                .mapToObj(each -> new MemberRecord(each, "", urls(each), List.of()))
+                .toList();
+        return new MemberHistory(clusterId, origin, id, urls(id), members, 0);
+    }
+}
