@@ -19,6 +19,7 @@ import io.stele.server.directory.DataDirectory;
 import io.stele.server.directory.EtcdRestore;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.join.ClusterInquiry;
+import io.stele.server.join.LineageInquiry;
 import io.stele.server.join.RemovalInquiry;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.network.NodeSleep;
@@ -296,6 +297,7 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
+                    .lineageProbe(isScratch ? null : new LineageInquiry(peers.dialer()))
                     .leaderPriority(settings.leaderPriority())
                     .inviting(settings.inviting())
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)

@@ -50,8 +50,8 @@ final class ClusterPodCommands {
                 names = "--lost",
                 split = ",",
                 paramLabel = "NAME",
-                description = "Members that do not answer, and whose data can never return. If a majority of the old"
-                        + " members does return, there are two clusters.")
+                description = "Members that do not answer, and whose data can never return. If it does, they serve it"
+                        + " until they reach the new cluster.")
         private final List<String> lost = new ArrayList<>();
 
         /** Throws unless the request would be followed now. */

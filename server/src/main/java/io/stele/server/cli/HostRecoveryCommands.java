@@ -28,8 +28,8 @@ final class HostRecoveryCommands {
                 names = "--lost",
                 split = ",",
                 paramLabel = "NAME",
-                description = "Members that do not answer, and whose data you give up. If a majority of the old"
-                        + " members does return, there are two clusters.")
+                description = "Members that do not answer, and whose data you give up. If they return, they serve it"
+                        + " until they reach the new cluster.")
         private final List<String> lost = new ArrayList<>();
 
         @Mixin
@@ -110,6 +110,7 @@ final class HostRecoveryCommands {
             List<String> arguments = source.arguments(
                     file.server().getCommandSpec(), host.self(), host.config().dataDirectory());
             arguments.add("--set-aside");
+            arguments.add("--former-member=" + host.directory().lineage());
             if (host.config().optional().walDirectory() != null) {
                 arguments.add("--wal-dir=" + host.config().optional().walDirectory());
             }

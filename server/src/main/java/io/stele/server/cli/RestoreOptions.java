@@ -4,12 +4,15 @@ import io.stele.backup.snapshot.RestoreSource;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.directory.FormerLineage;
 import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
+import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.snapshot.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import picocli.CommandLine.Option;
 
@@ -53,6 +56,14 @@ final class RestoreOptions {
                     + " before-restore-N of each.")
     private boolean setsAside;
 
+    /** From {@code stele restore} and {@code stele cluster restore}, whose operator has given up the other members. */
+    @Option(names = "--supersede", hidden = true)
+    private boolean supersedes;
+
+    /** From {@code stele restore}: its host's record of the former member. */
+    @Option(names = "--former-member", hidden = true)
+    private Path formerMember;
+
     @Option(names = "--initial-memory-map-size", hidden = true)
     @SuppressWarnings("UnusedVariable") // tunes etcd's bbolt
     private String memoryMapSize;
@@ -67,16 +78,32 @@ final class RestoreOptions {
 
     /** Creates the data directory, and returns a line that describes it. See {@link SnapshotRestore}. */
     String restore(RestoreSource source, LongUnaryOperator revisionBump, boolean marksCompacted) throws IOException {
-        SnapshotRestore restore = new SnapshotRestore(source, cluster(), name, revisionBump, marksCompacted);
+        SnapshotRestore restore =
+                new SnapshotRestore(source, cluster(), name, revisionBump, marksCompacted).supersedesSource(supersedes);
+        Lineage former = formerLineage();
+        Function<Path, SnapshotRestore.Result> fill = directory -> {
+            SnapshotRestore.Result filled = restore.into(directory);
+            FormerLineage.addTo(directory, former);
+            return filled;
+        };
         SnapshotRestore.Result result = setsAside
-                ? SetAside.restore(dataDirectory, hasWalDirectory() ? walDirectory : null, restore::into)
-                : restore.into(dataDirectory);
+                ? SetAside.restore(dataDirectory, hasWalDirectory() ? walDirectory : null, fill)
+                : fill.apply(dataDirectory);
         if (hasWalDirectory()) {
             WalDirectory.moveTo(walDirectory, dataDirectory);
         }
         return "restored " + result.keyCount() + " keys as of revision " + result.revision() + " into " + dataDirectory
                 + ": member " + Long.toHexString(result.identity().memberId())
                 + " of cluster " + Long.toHexString(result.identity().clusterId());
+    }
+
+    private Lineage formerLineage() {
+        if (formerMember == null) {
+            return Lineage.NONE;
+        }
+        List<String> urls =
+                cluster().advertisePeerUrls().stream().map(ListenUrl::toString).toList();
+        return FormerLineage.ofDirectory(dataDirectory, urls).with(FormerLineage.ofRecord(formerMember, urls));
     }
 
     private ClusterConfig cluster() {

@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
 
 /** What {@code stele restore} and {@code stele cluster restore} restore from. */
 final class RestoreSourceOptions {
-    private static final String OWN_FLAGS = "--?(name|data-dir|wal-dir|set-aside|initial-.*)(=.*)?";
+    private static final String OWN_FLAGS =
+            "--?(name|data-dir|wal-dir|set-aside|supersede|former-member|initial-.*)(=.*)?";
 
     @Option(
             names = "--snapshot",
@@ -54,6 +55,7 @@ final class RestoreSourceOptions {
         arguments.addAll(more);
         ListenUrl url = member.peerUrls().get(0);
         arguments.addAll(List.of(
+                "--supersede",
                 "--name=" + member.name(),
                 "--data-dir=" + dataDirectory,
                 "--initial-advertise-peer-urls=" + url,

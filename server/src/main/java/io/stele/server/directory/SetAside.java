@@ -26,8 +26,8 @@ public final class SetAside {
     private static final String MARKER = "pages.restoring";
 
     /** The state of Stele and of etcd. Certificates, backups and other files stay. */
-    private static final String STATE = "(superblock|pages|ballast|incoming|separate-wal|wal[-.]).*|owner|backup-series"
-            + "|member|snap|wal|db|[0-9a-f-]{33}\\.wal";
+    private static final String STATE = "(superblock|pages|ballast|lineage|incoming|separate-wal|wal[-.]).*|owner"
+            + "|backup-series|member|snap|wal|db|[0-9a-f-]{33}\\.wal";
 
     private SetAside() {}
 

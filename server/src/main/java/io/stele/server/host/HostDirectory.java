@@ -6,10 +6,12 @@ import io.stele.transport.tls.CertificateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
@@ -26,6 +28,7 @@ import java.util.UUID;
  *  host-id                  a random secret, by which a repeated join shows that it comes from the same host
  *  setup                    what set this host up: "init", or the hash of the join token
  *  members                  the last known members, as for --initial-cluster; written last, so it completes the set-up
+ *  history                  the member's history, which a restore supersedes even if the data disk is gone
  *  recover-request          the names of the lost members, while 'stele recover' waits for the member's next start
  * </pre>
  */
@@ -54,6 +57,10 @@ public record HostDirectory(Path path) {
 
     Path tokens() {
         return path.resolve("tokens");
+    }
+
+    public Path lineage() {
+        return path.resolve("history");
     }
 
     Path recoverRequest() {
@@ -92,6 +99,7 @@ public record HostDirectory(Path path) {
     public void beginSetUp(String by) throws IOException {
         Owner.delete(path.resolve("members"));
         Owner.delete(recoverRequest());
+        Owner.delete(lineage());
         new TokenStore(this).revokeAll();
         owner().write(path.resolve("setup"), by + "\n", Owner.PRIVATE);
     }
@@ -117,6 +125,13 @@ public record HostDirectory(Path path) {
         String text = MemberLists.format(members);
         if (!text.equals(read("members"))) {
             owner().write(path.resolve("members"), text + "\n", Owner.PUBLIC);
+        }
+    }
+
+    void saveLineage(String text) throws IOException {
+        byte[] bytes = (text + "\n").getBytes(StandardCharsets.US_ASCII);
+        if (!Files.exists(lineage()) || !Arrays.equals(bytes, Files.readAllBytes(lineage()))) {
+            owner().write(lineage(), text + "\n", Owner.PUBLIC);
         }
     }
 

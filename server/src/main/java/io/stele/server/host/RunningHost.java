@@ -2,6 +2,7 @@ package io.stele.server.host;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ConfigException;
+import io.stele.server.directory.FormerLineage;
 import io.stele.server.node.Node;
 import java.io.IOException;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class RunningHost implements AutoCloseable {
         repeat("record the member list", INTERVAL_MS, () -> {
             if (node.status().ready() && !node.isFenced()) {
                 host.directory().saveMembers(MemberLists.of(host.self(), node.others()));
+                host.directory().saveLineage(FormerLineage.text(node.lineage()));
             }
         });
     }

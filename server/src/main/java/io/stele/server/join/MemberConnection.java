@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.Version;
+import io.stele.server.node.lineage.LineageDescriptor;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.MemberHistory;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
 import io.stele.transport.ApiError;
@@ -19,6 +22,8 @@ import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.ClientHelloEncoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.LineageReplyDecoder;
+import io.stele.transport.codec.LineageRequestEncoder;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberItemDecoder;
 import io.stele.transport.codec.MemberListReplyDecoder;
@@ -50,6 +55,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** A blocking connection to a member's peer or client port, for the few requests that concern membership. */
 public final class MemberConnection implements AutoCloseable {
+    private static final int LINEAGE_SCHEMA_VERSION = 4;
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
 
     /**
@@ -80,6 +86,7 @@ public final class MemberConnection implements AutoCloseable {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final int wireVersion;
     private final long clusterId;
     private final long memberId;
     private final String memberName;
@@ -91,11 +98,12 @@ public final class MemberConnection implements AutoCloseable {
         socket.getOutputStream().write(FrameDescriptor.preface().byteArray());
         ClientHelloEncoder hello = new ClientHelloEncoder()
                 .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
-                .wireVersion(FrameDescriptor.WIRE_VERSION)
+                .wireVersion(ClientHelloEncoder.SCHEMA_VERSION)
                 .frameLengthMax(FRAME_LENGTH_MAX);
         hello.clientName("stele/" + Version.NUMBER).putCredentials(new byte[0], 0, 0);
         ServerHelloDecoder reply = new ServerHelloDecoder()
                 .wrapAndApplyHeader(call(hello.limit(), ServerHelloDecoder.TEMPLATE_ID), 0, header);
+        wireVersion = reply.wireVersion();
         clusterId = reply.clusterId();
         memberId = reply.memberId();
         reply.skipServerVersion();
@@ -157,6 +165,30 @@ public final class MemberConnection implements AutoCloseable {
         try {
             return decode(new MessageSequence().wrap(frame, 0, frame.capacity()));
         } catch (MalformedMessageException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Needs the peer port. An older release is sent no request. */
+    LineageReport lineage(MemberHistory sender) throws IOException {
+        if (wireVersion < LINEAGE_SCHEMA_VERSION) {
+            return LineageReport.ofOlderRelease(clusterId, memberId);
+        }
+        LineageRequestEncoder request = new LineageRequestEncoder()
+                .wrapAndApplyHeader(buffer, Integer.BYTES, headerEncoder)
+                .correlationId(++correlationId)
+                .clusterId(sender.clusterId())
+                .memberId(sender.memberId())
+                .originId(sender.origin().id())
+                .originStatus(sender.origin().status().code());
+        UnsafeBuffer frame = call(request.limit(), LineageReplyDecoder.TEMPLATE_ID);
+        try {
+            new MessageSequence().wrap(frame, 0, frame.capacity()).next(); // checks the lengths
+            LineageReplyDecoder reply = new LineageReplyDecoder().wrapAndApplyHeader(frame, 0, header);
+            byte[] report = new byte[reply.reportLength()];
+            reply.getReport(report, 0, report.length);
+            return LineageDescriptor.decode(report);
+        } catch (MalformedMessageException | IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
     }

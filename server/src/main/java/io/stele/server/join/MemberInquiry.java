@@ -9,8 +9,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Requests the member list from another member's peer TCP port, on a connection of its own. Blocks. */
+/** Sends a request to another member's peer TCP port, on a connection of its own. Blocks. */
 final class MemberInquiry {
+    interface Call<T> {
+        T on(MemberConnection connection) throws IOException;
+    }
+
     private MemberInquiry() {}
 
     /**
@@ -20,10 +24,15 @@ final class MemberInquiry {
      */
     static MemberList ask(PeerDialer dialer, List<ListenUrl> urls, boolean linearizable, int timeoutMs)
             throws IOException {
+        return ask(dialer, urls, timeoutMs, connection -> connection.members(linearizable));
+    }
+
+    /** Likewise, for any request. */
+    static <T> T ask(PeerDialer dialer, List<ListenUrl> urls, int timeoutMs, Call<T> call) throws IOException {
         List<String> failures = new ArrayList<>();
         for (PeerAddress url : PeerAddress.usable(PeerNetwork.addresses(urls))) {
             try (MemberConnection connection = MemberConnection.open(dialer, url, timeoutMs)) {
-                return connection.members(linearizable);
+                return call.on(connection);
             } catch (IOException e) {
                 failures.add(url + ": " + MemberConnection.describe(e));
             }

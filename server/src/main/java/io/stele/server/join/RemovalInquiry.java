@@ -57,7 +57,7 @@ public final class RemovalInquiry implements AutoCloseable {
     /**
      * Whether the member was removed. An answer from a cluster of several voters is confirmed by a quorum. A sole voter
      * may have been restored from an old image, so it is trusted only if a majority of the peers agree, or if it
-     * expects a new member at this member's address.
+     * expects a new member at this member's address. A lost member stays to report why, until it has such a successor.
      */
     private boolean ask() {
         List<MemberRecord> others = node.others();
@@ -67,7 +67,8 @@ public final class RemovalInquiry implements AutoCloseable {
             if (list == null || hasThisMember(list)) {
                 continue;
             }
-            boolean isOwnCluster = list.clusterId() == node.identity().clusterId();
+            boolean isOwnCluster =
+                    !node.isLost() && list.clusterId() == node.identity().clusterId();
             if (expectsSuccessor(list) || (isOwnCluster && list.voterIds().size() > 1)) {
                 return true;
             }

@@ -2,6 +2,7 @@ package io.stele.server.lifecycle;
 
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
+import io.stele.server.directory.FormerLineage;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.StartRule;
@@ -118,7 +119,7 @@ public final class PodStart {
             case REPORT_EMPTY -> reporter != null && reporter.report() ? bootstrap() : pause();
             case DISCARD_REQUEST -> change(volume::discardRequest);
             case DISCARD_PERMIT -> change(volume::endBootstrap);
-            case RESTORE -> change(volume::installRestored);
+            case RESTORE -> change(this::installRestored);
             case SET_ASIDE ->
                 change(() -> volume.setAside(
                         Long.toHexString(survey.quorum().listedAt(self).id())));
@@ -140,6 +141,13 @@ public final class PodStart {
                 yield flags("existing", isReplica, true);
             }
         };
+    }
+
+    /** The former member has stopped only now, so the command that prepared the restore could not read its data. */
+    private void installRestored() throws IOException {
+        List<String> urls = List.of(roster.url(self).toString());
+        FormerLineage.addTo(volume.staged(), FormerLineage.ofDirectory(volume.data(), urls));
+        volume.installRestored();
     }
 
     /** A member that bootstraps alone draws a random cluster ID. */
