@@ -21,6 +21,7 @@ import io.stele.server.directory.WalDirectory;
 import io.stele.server.join.ClusterInquiry;
 import io.stele.server.join.LineageInquiry;
 import io.stele.server.join.RemovalInquiry;
+import io.stele.server.lifecycle.ContinueRequests;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.network.NodeSleep;
 import io.stele.server.network.PeerNetwork;
@@ -96,6 +97,7 @@ public final class Server implements AutoCloseable {
     private final Node node;
     private final NodeThreads threads;
     private final RemovalInquiry removal;
+    private final ContinueRequests continueRequests;
     private final ClientListeners listeners;
     private final NettyClientLink link;
     private final PeerNetwork peers;
@@ -112,6 +114,8 @@ public final class Server implements AutoCloseable {
         this.threads = threads;
         removal =
                 new RemovalInquiry(node, launch.peers.dialer(), config.cluster().advertisePeerUrls());
+        continueRequests =
+                new ContinueRequests(config.dataDirectory(), node.nodeAgent().continuation());
         listeners = launch.listeners;
         link = launch.link;
         peers = launch.peers;
@@ -224,6 +228,7 @@ public final class Server implements AutoCloseable {
         }
         isClosed = true;
         removal.close();
+        CloseHelper.close(continueRequests);
         transferLeadership();
         warmUp.close();
         listeners.close();
@@ -238,7 +243,8 @@ public final class Server implements AutoCloseable {
 
     /** Closes everything without a leadership transfer or a checkpoint. */
     void abandon() {
-        CloseHelper.closeAll(warmUp, listeners, removal, threads, node, peers, tls, spans, threadUsage);
+        CloseHelper.closeAll(
+                warmUp, listeners, removal, continueRequests, threads, node, peers, tls, spans, threadUsage);
     }
 
     private static final class Launch {

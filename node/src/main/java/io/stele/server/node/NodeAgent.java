@@ -8,6 +8,7 @@ import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.TickSchedule;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupHooks;
+import io.stele.server.node.continuation.Continuation;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.diagnostics.PhaseTimes.Phase;
 import io.stele.server.node.integrity.CorruptionCheck;
@@ -72,6 +73,7 @@ public final class NodeAgent implements Agent {
     private final CorruptionCheck corruptionCheck;
     private final NodeConfig config;
     private final StateRecovery recovery;
+    private final Continuation continuation;
     private final DiskHealth disk;
     private final LeaderHealth health;
     private final LeadershipTransfer transfer;
@@ -122,8 +124,15 @@ public final class NodeAgent implements Agent {
         corruptionCheck = new CorruptionCheck(
                 raft, state, state.integrity(), state.digests(), peers, config.heartbeatNs(), nowNs);
         recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);
+        continuation = new Continuation(config, log, state, peers, diagnostics::onSurvey, nowNs);
         traffic = new PeerTraffic(
-                sender, snapshots, receiver, corruptionCheck, recovery, handshake, provisionalPeers, owners);
+                sender,
+                snapshots,
+                receiver,
+                new PeerTraffic.Repairs(corruptionCheck, recovery, continuation.survey()),
+                handshake,
+                provisionalPeers,
+                owners);
         disk = new DiskHealth(log, state, config.heartbeatNs(), nowNs);
         health = new LeaderHealth(log.leadership(), disk, state, cpuClock, config, nowNs);
         transfer =
@@ -212,6 +221,7 @@ public final class NodeAgent implements Agent {
     }
 
     private int replicate(long nowNs) {
+        continuation.doWork(nowNs);
         int workCount = handshake.doWork(nowNs);
         reportHealth(nowNs);
         workCount += tickIfDue(nowNs);
@@ -387,6 +397,11 @@ public final class NodeAgent implements Agent {
     /** This member's part in the replicated stop queue; any thread. */
     public StopQueueKeeper stopQueue() {
         return stopQueue;
+    }
+
+    /** Takes the operator's command to continue after lost writes; any thread. */
+    public Continuation continuation() {
+        return continuation;
     }
 
     void inviteMember(String peerUrls) {

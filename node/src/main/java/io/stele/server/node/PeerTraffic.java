@@ -3,6 +3,7 @@ package io.stele.server.node;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.continuation.LogSurvey;
 import io.stele.server.node.counters.RoundTrips;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.diagnostics.LeadershipLog;
@@ -29,6 +30,8 @@ import io.stele.transport.peer.codec.DigestVerdictDecoder;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.LogQueryDecoder;
+import io.stele.transport.peer.codec.LogReportDecoder;
 import io.stele.transport.peer.codec.ProvisionalPeerDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
@@ -58,11 +61,15 @@ final class PeerTraffic implements PeerHandler {
     private static final int MALFORMED_PER_WARNING = 1000;
     private static final long UNKNOWN_PEER_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
+    /** The parts that find and repair wrong or lost data. */
+    record Repairs(CorruptionCheck corruptionCheck, StateRecovery recovery, LogSurvey survey) {}
+
     private final RaftSender sender;
     private final SnapshotSenders snapshots;
     private final SnapshotReceiver receiver;
     private final CorruptionCheck corruptionCheck;
     private final StateRecovery recovery;
+    private final LogSurvey survey;
     private final IncarnationHandshake handshake;
     private final OriginCheck origins;
     private final ProvisionalPeers provisionalPeers;
@@ -91,16 +98,16 @@ final class PeerTraffic implements PeerHandler {
             RaftSender sender,
             SnapshotSenders snapshots,
             SnapshotReceiver receiver,
-            CorruptionCheck corruptionCheck,
-            StateRecovery recovery,
+            Repairs repairs,
             IncarnationHandshake handshake,
             ProvisionalPeers provisionalPeers,
             Owners owners) {
         this.sender = sender;
         this.snapshots = snapshots;
         this.receiver = receiver;
-        this.corruptionCheck = corruptionCheck;
-        this.recovery = recovery;
+        corruptionCheck = repairs.corruptionCheck();
+        recovery = repairs.recovery();
+        survey = repairs.survey();
         this.handshake = handshake;
         origins = handshake.origins();
         this.provisionalPeers = provisionalPeers;
@@ -206,6 +213,8 @@ final class PeerTraffic implements PeerHandler {
             case DigestVerdictDecoder.TEMPLATE_ID -> corruptionCheck.onVerdict(from, buffer, offset, length);
             case IntroductionDecoder.TEMPLATE_ID -> handshake.onHandshake(from, buffer, offset, length, nowNs);
             case ProvisionalPeerDecoder.TEMPLATE_ID -> provisionalPeers.onAnnouncement(from, buffer, offset, length);
+            case LogQueryDecoder.TEMPLATE_ID -> survey.onQuery(from, buffer, offset, length);
+            case LogReportDecoder.TEMPLATE_ID -> survey.onReport(from, buffer, offset, length);
             case StateRequestDecoder.TEMPLATE_ID -> recovery.onRequest(from, buffer, offset, length);
             default -> throw new MalformedMessageException("unknown message type");
         }
