@@ -19,7 +19,8 @@ public enum Decision {
     ROLLOUT(15),
     AUTH(16),
     BACKUP(17),
-    PAGE_CACHE(18);
+    PAGE_CACHE(18),
+    IMAGE(19);
 
     /** Part of the hash input: changing it changes every run. */
     final long salt;

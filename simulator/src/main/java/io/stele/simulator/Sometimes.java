@@ -147,6 +147,15 @@ public enum Sometimes {
     KEY_LEFT_SELECTION(Scope.CLUSTER),
     WATCH_ENDED_BY_INDEX_DROP(Scope.CLUSTER),
 
+    // UnfitSeedsTest must reach each of these.
+    IMAGE_FROM_BEFORE_A_START(Scope.RARE),
+    IMAGE_OVER_A_MINUTE_OLD(Scope.RARE),
+    IMAGE_LACKED_ACKNOWLEDGED_ENTRIES(Scope.RARE),
+    START_FAILED(Scope.RARE),
+    START_FAILED_ON_OLD_IMAGE(Scope.RARE),
+    SERVED_BESIDE_FULL_DISK(Scope.RARE),
+    LEVEL_RAISED_FROM_PREVIOUS(Scope.RARE),
+
     // Situations in which a bug was found. RegressionsTest or ScenariosTest must reach each of them.
     STOPPED_WHILE_RECEIVING_SNAPSHOT(Scope.RARE),
     STOPPED_IN_CYCLE_THAT_APPLIED(Scope.RARE),

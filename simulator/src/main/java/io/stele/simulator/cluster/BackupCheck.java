@@ -163,10 +163,8 @@ final class BackupCheck {
             fail("entry " + lastIndex + " cannot be restored");
         }
         BackupOptions options = world.options.backup;
-        boolean mayHaveGap = options.isFaulty
-                || options.expires()
-                || world.options.rotMax > 0
-                || world.options.injects(ClusterFault.FULL_DISK);
+        boolean mayHaveGap =
+                options.isFaulty || options.expires() || world.options.rotMax > 0 || world.options.fillsDisks();
         if (!mayHaveGap && (hasGap || histories.size() > 1)) {
             fail("it is not one history without a gap: "
                     + histories.stream()

@@ -16,7 +16,7 @@ enum ClusterFault {
     CRASH_AT_CALL(5),
     /** A random disk call fails with an I/O error. */
     ERROR_AT_CALL(2),
-    /** A disk is full for a while. */
+    /** A disk is full for a while, also across restarts. */
     FULL_DISK(2),
     /** All calls to one disk hang for a while. */
     DISK_STALL(3),
@@ -46,7 +46,13 @@ enum ClusterFault {
     /** Heavy packet loss for a while. */
     STORM(2),
     /** All links work again. */
-    CALM(3);
+    CALM(3),
+    /** A process is killed or loses power, and restarts from one of its {@link OldImages}. */
+    OLD_IMAGE(24),
+    /** A process is killed or loses power, and its next starts fail before they meet a peer. */
+    FAILED_STARTS(3),
+    /** The leader's disk is full for a while. */
+    FULL_DISK_LEADER(3);
 
     /** The relative probability of the fault, if it is enabled. */
     final int weight;

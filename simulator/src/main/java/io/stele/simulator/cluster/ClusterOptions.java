@@ -3,6 +3,7 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineLimits;
 import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.watch.WatchLimits;
@@ -16,6 +17,8 @@ import io.stele.simulator.workload.WorkloadOptions;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -69,6 +72,18 @@ final class ClusterOptions {
 
     /** From this seed on, every cluster has a lasting {@link Environment}. */
     static final long ENVIRONMENT_SEEDS_FROM = 7_000_000_000_000L;
+
+    /** From this seed on there are old images, failed starts, unfit minorities and the previous feature level. */
+    static final long UNFIT_SEEDS_FROM = 8_000_000_000_000L;
+
+    /** These faults have random numbers of their own, so that they leave the options of older seeds as they are. */
+    private static final Set<ClusterFault> LATER_FAULTS = EnumSet.of(
+            ClusterFault.ROT,
+            ClusterFault.LOST_DISK,
+            ClusterFault.SLOW_DISK,
+            ClusterFault.OLD_IMAGE,
+            ClusterFault.FAILED_STARTS,
+            ClusterFault.FULL_DISK_LEADER);
 
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String EXACTLY_ONCE_KEYS = "~once/";
@@ -194,19 +209,19 @@ final class ClusterOptions {
             lengthenValues();
         }
         for (ClusterFault fault : ClusterFault.values()) {
-            if (fault != ClusterFault.ROT && fault != ClusterFault.LOST_DISK && fault != ClusterFault.SLOW_DISK) {
+            if (!LATER_FAULTS.contains(fault)) {
                 faultWeights.put(fault, random.nextBoolean() ? fault.weight : 0);
             }
         }
         // Corruption needs a fixed membership, so that the simulator knows which copies are intact.
         boolean rots = prng.stream(Decision.OPTIONS, 18, 0).nextBoolean() && prng.seed() >= ROT_SEEDS_FROM;
         rotMax = rots && membershipChangeIntervalNs == 0 ? (memberCount - 1) / 2 : 0;
-        faultWeights.put(ClusterFault.ROT, rotMax > 0 ? ClusterFault.ROT.weight : 0);
+        weigh(ClusterFault.ROT, rotMax > 0);
         boolean losesDisks = prng.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && prng.seed() >= LOST_DISK_SEEDS_FROM;
-        faultWeights.put(ClusterFault.LOST_DISK, rotMax > 0 && losesDisks ? ClusterFault.LOST_DISK.weight : 0);
+        weigh(ClusterFault.LOST_DISK, rotMax > 0 && losesDisks);
         boolean hasSlowDisks =
                 prng.stream(Decision.OPTIONS, 40, 0).nextBoolean() && prng.seed() >= SLOW_DISK_SEEDS_FROM;
-        faultWeights.put(ClusterFault.SLOW_DISK, hasSlowDisks ? ClusterFault.SLOW_DISK.weight : 0);
+        weigh(ClusterFault.SLOW_DISK, hasSlowDisks);
         faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
         hasLevels = prng.seed() >= LEVEL_SEEDS_FROM;
         SplittableRandom levels = prng.stream(Decision.OPTIONS, 22, 0);
@@ -219,6 +234,45 @@ final class ClusterOptions {
         }
         backup = BackupOptions.draw(prng, chaosNs);
         environment = Environment.draw(prng, memberCount);
+        weigh(ClusterFault.OLD_IMAGE, rotMax > 0 && unfitChoice(0, 4) > 0);
+        weigh(ClusterFault.FAILED_STARTS, unfitChoice(1, 3) > 0);
+        weigh(ClusterFault.FULL_DISK_LEADER, unfitChoice(2, 2) > 0);
+    }
+
+    private void weigh(ClusterFault fault, boolean isInjected) {
+        faultWeights.put(fault, isInjected ? fault.weight : 0);
+    }
+
+    /** A number below the bound; 0 before {@link #UNFIT_SEEDS_FROM}. */
+    private int unfitChoice(int choice, int bound) {
+        return prng.seed() < UNFIT_SEEDS_FROM
+                ? 0
+                : prng.stream(Decision.OPTIONS, 80, choice).nextInt(bound);
+    }
+
+    /** The feature level of the release from which a rolling upgrade starts. */
+    int oldLevel() {
+        return unfitChoice(3, 3) > 0 ? FeatureLevel.CURRENT - 1 : FeatureLevel.BASE;
+    }
+
+    /** What the {@link ProgressCheck} does to a minority; null for nothing. */
+    Unfitness unfitness() {
+        if (prng.seed() < UNFIT_SEEDS_FROM) {
+            return null;
+        }
+        Unfitness[] all = Unfitness.values();
+        return injects(ClusterFault.FULL_DISK_LEADER) ? Unfitness.FULL_DISK : all[unfitChoice(4, all.length)];
+    }
+
+    /** The time before the first fault, in which images grow old. Only seeds with a light load can afford it. */
+    long agingNs() {
+        boolean isLight =
+                rolloutNs == 0 && authChangeNs == 0 && thinkNs > 30 * MS_NS && workload.valueLengthMax <= 1000;
+        return injects(ClusterFault.OLD_IMAGE) && isLight ? OldImages.SERVICE_NS + 5 * SECOND_NS : 0;
+    }
+
+    boolean fillsDisks() {
+        return injects(ClusterFault.FULL_DISK) || unfitness() == Unfitness.FULL_DISK;
     }
 
     /** Makes values as long as the model's memory allows. */
@@ -299,7 +353,7 @@ final class ClusterOptions {
                 + (once == null ? "" : ", " + once) + (rotMax == 0 ? "" : ", rot")
                 + (longTurnOneIn == 0 ? "" : ", one duty cycle in " + longTurnOneIn + " is slow")
                 + (hostsReportUnreachable ? ", hosts report unreachable ports" : "")
-                + (rolloutNs > 0 ? ", rolling upgrade" : "")
+                + (rolloutNs > 0 ? ", rolling upgrade from level " + oldLevel() : "")
                 + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "")
                 + (environment.equals(Environment.NONE) ? "" : ", " + environment)
                 + (backup == null ? "" : ", " + backup);

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class ClusterSimulation {
     /** Seeds from here on have the newest faults. */
-    public static final long FIRST_SEED = ClusterOptions.ENVIRONMENT_SEEDS_FROM;
+    public static final long FIRST_SEED = ClusterOptions.UNFIT_SEEDS_FROM;
 
     /** Seeds from here on use every feature that clients see. */
     public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
@@ -57,7 +57,7 @@ public final class ClusterSimulation {
     }
 
     private void injectFaults() {
-        world.runTo(world.time.nanoTime() + world.options.chaosNs);
+        world.runTo(world.time.nanoTime() + world.options.agingNs() + world.options.chaosNs);
     }
 
     private void run(Consumer<ClusterSimulation> faultPhase) {

@@ -56,7 +56,7 @@ public final class ClusterWorld {
     final ClusterReplyCheck answers;
     final LeaseCheck leases;
     final Rollout rollout;
-    final LevelCheck levels = new LevelCheck(coverage);
+    final LevelCheck levels;
     final LockCheck locks = new LockCheck();
     final BugSituations situations = new BugSituations(this);
     final BackupCheck backups = new BackupCheck(this);
@@ -85,6 +85,7 @@ public final class ClusterWorld {
         testbed = new Testbed(options.memberCount, time, networkFaults);
         network = testbed.network().sealed(options.sealsFrames());
         rollout = new Rollout(this);
+        levels = new LevelCheck(coverage, options.oldLevel());
         raft = new RaftChecks(this::memberById, coverage);
         ReferenceModel model =
                 options.once == null ? new ReferenceModel() : new ReferenceModel(options.once.sessionsMax);
@@ -177,7 +178,8 @@ public final class ClusterWorld {
     ServerConfig config(SimMember member, boolean forcesNew) {
         ClusterConfig cluster = member.host.flags(forcesNew);
         return NodeSettings.config(member.name, cluster, options.heartbeatMs, ports.electionMs(options.electionMs))
-                .with(builder -> builder.featureLevelMax(ports.featureLevelMax(member.build().reportedLevel)));
+                .with(builder -> builder.featureLevelMax(
+                        ports.featureLevelMax(member.build().reportedLevel())));
     }
 
     // Events from members
@@ -258,6 +260,7 @@ public final class ClusterWorld {
     void onMoved(SimMember member, long from, long to) {
         raft.onMoved(member);
         onApplied(member, from, to);
+        member.rot.noteDetection();
         checkNoFalseCorruption(member);
         situations.onCycle(member, to > from);
         if (to != from && !member.node().isFenced()) { // a fenced member may have stopped within an entry

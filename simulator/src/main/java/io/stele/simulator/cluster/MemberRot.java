@@ -26,11 +26,12 @@ final class MemberRot {
     /** Whether the member has started since the corruption. */
     private boolean wasOpened;
 
-    /** Whether the whole disk was lost. The next fields hold the acknowledged index and the term at that time. */
-    private boolean isAllLost;
+    /** Whether the whole disk was replaced. The next fields hold the acknowledged index and the term at that time. */
+    private boolean isReplaced;
 
     private long lostAcknowledgedTo;
     private long lostTerm;
+    private boolean isOnUndetectedImage;
 
     MemberRot(ClusterWorld world, SimMember member) {
         this.world = world;
@@ -47,7 +48,7 @@ final class MemberRot {
         SimDisk disk = member.disk;
         damage = damage(disk, random, mayDamageLog, world.prng.seed() >= ClusterOptions.BAD_SECTOR_SEEDS_FROM);
         wasOpened = false;
-        isAllLost = false;
+        isReplaced = false;
         world.log(member + ": rot, " + damage);
         if (damage.contains("wal.headers")) {
             world.coverage.note(Sometimes.ROT_IN_WAL_HEADERS);
@@ -65,19 +66,48 @@ final class MemberRot {
 
     /** Empties the disk of a stopped member. */
     void loseAll() {
-        lostTerm = remembered(member, Superblock::term);
-        lostAcknowledgedTo = member.log.acknowledgedTo();
-        member.host.emptyDisk();
-        damage = "all files are lost";
-        isAllLost = true;
-        wasOpened = false;
-        world.log(member + ": " + damage);
+        replace(new SimDisk(), "all files are lost");
         world.coverage.note(Sometimes.DISK_LOST);
     }
 
-    /** Whether this member's superblock holds an incarnation of the other member. */
-    boolean knowsIncarnationOf(SimMember other) {
-        return remembered(member, superblock -> superblock.peerIncarnation(other.memberId())) > 0;
+    /** Returns the disk of a stopped member to an image that it must detect. */
+    void restore(SimDisk image) {
+        replace(image, "the disk returns to an old image");
+        isOnUndetectedImage = true;
+    }
+
+    private void replace(SimDisk image, String what) {
+        lostTerm = remembered(member, Superblock::term);
+        lostAcknowledgedTo = member.log.acknowledgedTo();
+        member.host.restore(image);
+        damage = what;
+        isReplaced = true;
+        wasOpened = false;
+        world.log(member + ": " + damage);
+    }
+
+    boolean isOnUndetectedImage() {
+        return isOnUndetectedImage;
+    }
+
+    /** An image is taken without a vote floor, so a floor shows that the running member has detected it. */
+    void noteDetection() {
+        if (isOnUndetectedImage && member.node().superblock().voteFloorTerm() != 0) {
+            world.log(member + ": has detected the old image");
+            isOnUndetectedImage = false;
+        }
+    }
+
+    void requireDetection(String action) {
+        if (isOnUndetectedImage) {
+            throw new Violation(
+                    "rollback", member + " " + action + ", and has not noticed that it runs on an old image");
+        }
+    }
+
+    /** The other member's incarnation in this member's superblock; 0 for none. */
+    long incarnationOf(SimMember other) {
+        return remembered(member, superblock -> superblock.peerIncarnation(other.memberId()));
     }
 
     /** Reads a value from the durable superblock; 0 if there is none. */
@@ -103,9 +133,9 @@ final class MemberRot {
 
     /** Checks, while the member is stopped, whether the damage has been repaired. */
     void look() {
-        if (isDamaged() && wasOpened && isClean()) {
+        if (isDamaged() && wasOpened && !isOnUndetectedImage && isClean()) {
             world.log(member + ": the corruption is repaired");
-            world.coverage.note(isAllLost ? Sometimes.LOST_DISK_REPAIRED : Sometimes.ROT_REPAIRED);
+            world.coverage.note(isReplaced ? Sometimes.LOST_DISK_REPAIRED : Sometimes.ROT_REPAIRED);
             damage = null;
             member.log.onRepaired();
         }
@@ -120,12 +150,12 @@ final class MemberRot {
         SimDisk copy = member.disk.copy();
         try (FileStore files = copy.mount()) {
             if (!files.exists(Superblock.NAME)) {
-                return !isAllLost;
+                return !isReplaced;
             }
             try (Superblock superblock = Superblock.open(files)) {
                 return superblock.voteFloorTerm() == 0
                         && !superblock.isStateLost()
-                        && (!isAllLost || hasRecoveredLostEntries(superblock))
+                        && (!isReplaced || hasRecoveredLostEntries(superblock))
                         && Superblock.validCopies(files) == Superblock.copyCount();
             }
         } catch (StorageException e) {
@@ -141,16 +171,19 @@ final class MemberRot {
 
     /** After recovery, a vote floor must cover any acknowledged entry that is missing. */
     void onOpened() {
-        if (isDamaged() && isAllLost && wasOpened) {
+        if (isDamaged() && isReplaced && wasOpened) {
             world.coverage.note(Sometimes.RESTARTED_BEFORE_LOST_DISK_WAS_REPAIRED);
         }
         wasOpened = true;
         long kept = member.log.keptOf(member.node().log());
-        if (isDamaged() && !isAllLost && kept < member.log.acknowledgedTo() && !hasVoteFloor()) {
+        if (isDamaged() && !isReplaced && kept < member.log.acknowledgedTo() && !hasVoteFloor()) {
             throw new Violation(
                     "rot",
                     member + " has acknowledged entry " + member.log.acknowledgedTo() + ", has lost the entries after "
                             + kept + " to rot (" + damage + "), and has not noticed");
+        }
+        if (isOnUndetectedImage && kept < member.log.acknowledgedTo()) {
+            world.coverage.note(Sometimes.IMAGE_LACKED_ACKNOWLEDGED_ENTRIES);
         }
         if (isDamaged() && kept < member.log.durableTo()) {
             world.coverage.note(Sometimes.ROT_COST_ENTRIES);

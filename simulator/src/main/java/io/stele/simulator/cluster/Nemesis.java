@@ -23,6 +23,7 @@ final class Nemesis {
         DiskFault.CRASH_BEFORE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_AFTER
     };
     private static final int CALLS_MAX = 2_000;
+    private static final int FAILED_STARTS_MAX = 40;
     private static final long SLOW_DISK_NS_MAX = 12 * SECOND_NS;
 
     private final ClusterWorld world;
@@ -34,7 +35,9 @@ final class Nemesis {
         this.world = world;
         random = world.prng.stream(Decision.FAULT, 10, 0);
         place = world.scheduler.add(this::turn);
-        world.scheduler.set(place, world.time.nanoTime() + ClusterOptions.around(random, world.options.calmNs));
+        world.scheduler.set(
+                place,
+                world.time.nanoTime() + world.options.agingNs() + ClusterOptions.around(random, world.options.calmNs));
         world.onEnded = this::onEnded;
     }
 
@@ -92,6 +95,12 @@ final class Nemesis {
             }
             case ROT -> rot(any);
             case LOST_DISK -> loseDisk(any);
+            case OLD_IMAGE -> restoreImage(any);
+            case FAILED_STARTS -> {
+                crash(any);
+                failStarts(any);
+            }
+            case FULL_DISK_LEADER -> injectDiskFault(ClusterFault.FULL_DISK, leaderOrAny);
             case KILL -> any.kill();
             case CLEAN_STOP -> any.close();
             case CRASH_AT_CALL, ERROR_AT_CALL, FULL_DISK, DISK_STALL -> injectDiskFault(fault, any);
@@ -157,27 +166,54 @@ final class Nemesis {
      */
     private void loseDisk(SimMember member) {
         for (SimMember each : world.members) {
-            if (each != member && !each.rot.isDamaged() && !each.rot.knowsIncarnationOf(member)) {
+            if (each != member && !each.rot.isDamaged() && each.rot.incarnationOf(member) == 0) {
                 return;
             }
         }
-        if (mayDamage(member)) {
-            if (random.nextBoolean()) {
-                member.powerCut();
-            } else {
-                member.kill();
-            }
+        if (mayReplaceDisk(member)) {
+            crash(member);
             member.rot.loseAll();
-            maybeIsolateAnother(member);
+            hinderDetection(member);
         }
     }
 
-    /** Often makes another member unreachable, because that one may know what was lost. */
-    private void maybeIsolateAnother(SimMember member) {
+    private void restoreImage(SimMember member) {
+        if (mayReplaceDisk(member)) {
+            member.images.anyDetectable().ifPresent(image -> {
+                crash(member);
+                world.coverage.note(image.reason());
+                member.rot.restore(image.disk());
+                hinderDetection(member);
+            });
+        }
+    }
+
+    /** The peers of a member on an old image must remember it until they have met it. */
+    private boolean mayReplaceDisk(SimMember member) {
+        return mayDamage(member) && world.members.stream().noneMatch(each -> each.rot.isOnUndetectedImage());
+    }
+
+    private void crash(SimMember member) {
+        if (random.nextBoolean()) {
+            member.powerCut();
+        } else {
+            member.kill();
+        }
+    }
+
+    private void failStarts(SimMember member) {
+        member.failNextStarts((int) Prng.logUniform(random, 1, FAILED_STARTS_MAX));
+    }
+
+    /** Often makes starts fail, and another member unreachable, because that one may know what was lost. */
+    private void hinderDetection(SimMember member) {
+        if (world.options.injects(ClusterFault.FAILED_STARTS) && random.nextInt(4) > 0) {
+            failStarts(member);
+        }
         SimMember other = world.members.get(random.nextInt(world.members.size()));
         switch (other == member ? 2 : random.nextInt(3)) {
             case 0 -> pause(other);
-            case 1 -> isolate(other);
+            case 1 -> world.networkFaults.isolate(other);
             default -> {}
         }
     }
@@ -196,8 +232,8 @@ final class Nemesis {
         world.log("network: " + fault + " " + members);
         switch (fault) {
             case SPLIT -> split(members, 1 + random.nextInt(Math.max(1, members.size() - 1)));
-            case ISOLATE -> isolate(any);
-            case ISOLATE_LEADER -> isolate(leader);
+            case ISOLATE -> world.networkFaults.isolate(any);
+            case ISOLATE_LEADER -> world.networkFaults.isolate(leader);
             case ONE_WAY -> oneWay(random.nextBoolean() ? leader : any);
             case BRIDGE -> bridge(members);
             case RING -> ring(members);
@@ -234,14 +270,6 @@ final class Nemesis {
         for (int i = 0; i < size; i++) {
             for (int k = size; k < members.size(); k++) {
                 world.networkFaults.cutBothWays(members.get(i), members.get(k));
-            }
-        }
-    }
-
-    private void isolate(SimMember member) {
-        for (SimMember other : world.members) {
-            if (other != member) {
-                world.networkFaults.cutBothWays(member, other);
             }
         }
     }

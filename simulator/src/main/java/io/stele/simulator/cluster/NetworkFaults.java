@@ -59,6 +59,14 @@ final class NetworkFaults implements SimPeerFaults {
         cut(other, one);
     }
 
+    void isolate(SimMember member) {
+        for (SimMember other : world.members) {
+            if (other != member) {
+                cutBothWays(member, other);
+            }
+        }
+    }
+
     void clog(SimMember from, SimMember to, long untilNs) {
         clogUntilNs[link(from, to)] = untilNs;
     }

@@ -3,10 +3,12 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
+import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -14,6 +16,9 @@ import java.util.function.Supplier;
  * Checks that a cluster serves while its {@link Environment} lasts: at first, after the leader has crashed, after it
  * has returned, and after all members have restarted. Each time, every running voter must complete a write and a
  * linearizable read within 2 s, ten election timeouts and {@link #STEPS} times the sum of sync and round trip.
+ *
+ * <p>It also makes the leader and a largest minority {@linkplain Unfitness unfit}. The other voters must serve then,
+ * and again after their own restart, which gives the unfit members a chance to be elected.
  */
 final class ProgressCheck {
     /** A start takes up to 4 syncs for the handshake, 4 for an election, and 3 until a write is committed. */
@@ -35,6 +40,11 @@ final class ProgressCheck {
 
     /** The cluster must be healthy, with all its members up. */
     void run() {
+        run(null);
+    }
+
+    /** Likewise, and with a minority that is unfit for this reason, unless it is null. */
+    void run(Unfitness unfitness) {
         world.runUntil("a leader", withinNs, () -> world.leader() != null);
         var membership = world.leader().node().raft().membership();
         List<SimMember> voters = world.up().stream()
@@ -50,6 +60,9 @@ final class ProgressCheck {
             serve("after the leader's crash", voters);
             leader.boot();
             serve("after the former leader's return", voters);
+            if (unfitness != null) {
+                serveBesideUnfit(unfitness, voters);
+            }
         }
         voters.forEach(SimMember::close);
         voters.forEach(SimMember::boot);
@@ -57,7 +70,34 @@ final class ProgressCheck {
         world.endEnvironment();
     }
 
+    private void serveBesideUnfit(Unfitness unfitness, List<SimMember> voters) {
+        world.runUntil("a leader", withinNs, () -> world.leader() != null);
+        List<SimMember> ordered = new ArrayList<>(voters);
+        ordered.remove(world.leader());
+        ordered.add(0, world.leader());
+        List<SimMember> unfit = ordered.subList(0, (voters.size() - 1) / 2);
+        List<SimMember> fit = ordered.subList(unfit.size(), voters.size());
+        Runnable impose = () -> unfit.forEach(member -> unfitness.impose(world, member));
+        String beside = "beside " + unfitness + " " + unfit;
+        world.log("progress is checked " + beside);
+        impose.run();
+        // A leader still takes writes until it has measured its free space.
+        world.runTo(world.time.nanoTime() + world.options.electionMs * MS_NS);
+        serve(beside, fit, impose);
+        fit.forEach(SimMember::close);
+        fit.forEach(SimMember::boot);
+        serve("after a restart " + beside, fit, impose);
+        if (unfit.stream().anyMatch(member -> member.isUp() && member.node().isOutOfSpace())) {
+            world.coverage.note(Sometimes.SERVED_BESIDE_FULL_DISK);
+        }
+        unfit.forEach(member -> Unfitness.end(world, member));
+    }
+
     private void serve(String when, List<SimMember> voters) {
+        serve(when, voters, () -> {});
+    }
+
+    private void serve(String when, List<SimMember> voters, Runnable keepFaults) {
         long deadlineNs = world.time.nanoTime() + withinNs;
         List<Prober> probers =
                 voters.stream().filter(SimMember::isUp).map(Prober::new).toList();
@@ -68,6 +108,7 @@ final class ProgressCheck {
                         "not all voters serve within " + withinNs / MS_NS + " ms " + when + ", with " + environment
                                 + world.describe());
             }
+            keepFaults.run();
             probers.forEach(Prober::advance);
             world.runTo(world.time.nanoTime() + world.options.heartbeatMs * MS_NS);
         }

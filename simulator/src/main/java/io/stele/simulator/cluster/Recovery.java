@@ -69,6 +69,7 @@ final class Recovery {
             serve(all);
         }
         for (SimMember member : all) {
+            member.rot.requireDetection("serves");
             if (!member.rot.isDamaged()) {
                 DiskCheck.running(member.node());
             }
@@ -87,7 +88,8 @@ final class Recovery {
                 TIMEOUT_NS,
                 () -> all.stream()
                         .allMatch(member -> member.isUp()
-                                && member.node().machine().featureLevel() == member.build().reportedLevel));
+                                && member.node().machine().featureLevel()
+                                        == member.build().reportedLevel()));
         world.runUntil(
                 "the end of index builds and purges",
                 TIMEOUT_NS,
@@ -98,7 +100,7 @@ final class Recovery {
         // A member that meets a damaged page stops serving, and so cannot be counted on for a quorum.
         if (!world.options.environment.equals(Environment.NONE)
                 && all.stream().noneMatch(member -> member.rot.isDamaged())) {
-            new ProgressCheck(world, world.options.environment).run();
+            new ProgressCheck(world, world.options.environment).run(world.options.unfitness());
             serve(all);
         }
         readHistories(all);

@@ -9,10 +9,12 @@ import java.util.TreeMap;
 final class Rollout {
     private final ClusterWorld world;
     private final SplittableRandom random;
+    private final Build old;
     private final Map<Integer, Build> installed = new TreeMap<>();
 
     Rollout(ClusterWorld world) {
         this.world = world;
+        old = Build.release(world.options.oldLevel());
         random = world.prng.stream(Decision.ROLLOUT, 0, 0);
         if (world.options.rolloutNs > 0) {
             schedule();
@@ -22,12 +24,12 @@ final class Rollout {
     /** The build that the member runs from its next start. */
     Build installedOn(SimMember member) {
         if (!world.options.hasLevels) {
-            return Build.OLD;
+            return old;
         }
         if (world.options.rolloutNs == 0 || world.isFaultPhaseOver) {
             return Build.NEW;
         }
-        return installed.computeIfAbsent(member.number, number -> random.nextInt(3) == 0 ? Build.NEW : Build.OLD);
+        return installed.computeIfAbsent(member.number, number -> random.nextInt(3) == 0 ? Build.NEW : old);
     }
 
     /** The member stopped because its release is too old. Sometimes it is restarted unchanged first. */
@@ -40,7 +42,7 @@ final class Rollout {
     /** Completes the upgrade, once the faults have ended. */
     void finish() {
         for (SimMember member : world.up()) {
-            if (member.build() != installedOn(member)) {
+            if (!member.build().equals(installedOn(member))) {
                 member.kill();
                 member.boot();
             }
@@ -59,11 +61,11 @@ final class Rollout {
         schedule();
         SimMember member = world.members.get(random.nextInt(world.members.size()));
         Build build = switch (random.nextInt(8)) {
-            case 0 -> Build.OLD;
-            case 1 -> Build.HELD_BACK;
+            case 0 -> old;
+            case 1 -> Build.heldBack(old.supportedLevel());
             default -> Build.NEW;
         };
-        if (installed.put(member.number, build) != build && member.isUp()) {
+        if (!build.equals(installed.put(member.number, build)) && member.isUp()) {
             world.log(member + ": restarting with build " + build);
             switch (random.nextInt(3)) {
                 case 0 -> member.kill();

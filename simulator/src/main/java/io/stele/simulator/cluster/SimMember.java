@@ -50,6 +50,7 @@ public final class SimMember {
     public final SimDisk disk;
     public final LogTracker log = new LogTracker();
     final MemberRot rot;
+    final OldImages images;
     final DiskDelay delay = new DiskDelay();
 
     /** Null if the members do not back up. */
@@ -71,6 +72,7 @@ public final class SimMember {
     private Build build;
     private MemberClock clock;
     private int bootNumber;
+    private int startsToFail;
     private long idleNs;
     private long pausedUntilNs;
     private long appendedPosition;
@@ -103,6 +105,7 @@ public final class SimMember {
         name = host.name();
         disk = host.disk();
         rot = new MemberRot(world, this);
+        images = new OldImages(world, this);
         settings = world.options.settings(number);
         random = world.prng.stream(Decision.SCHEDULE, number, 0);
         nodeSlot = world.scheduler.add(() -> turn(this::stepNodeAgent));
@@ -192,6 +195,7 @@ public final class SimMember {
         lastTurnNs = nowNs;
         sleptNs = 0;
         world.log(name + ": boot " + bootNumber + " begins");
+        failStarts();
         disk.plan(diskFaults);
         chargedSyncs = disk.syncCount();
         world.onOpening(this);
@@ -217,10 +221,30 @@ public final class SimMember {
         List.of(nodeSlot, syncSlot, checkpointSlot, writerSlot, spaceSlot).forEach(slot -> block(slot, blockedNs()));
     }
 
+    /** Its next boot begins with so many starts that end before they meet a peer. */
+    void failNextStarts(int count) {
+        startsToFail = count;
+    }
+
+    private void failStarts() {
+        for (; startsToFail > 0; startsToFail--) {
+            host.failStart(context(), new Observers());
+            world.log(name + ": boot " + bootNumber + " fails");
+            world.coverage.note(
+                    rot.isOnUndetectedImage() ? Sometimes.START_FAILED_ON_OLD_IMAGE : Sometimes.START_FAILED);
+            bootNumber++;
+        }
+    }
+
+    /** It is about to vote, for itself or for another member. */
+    public void onVote() {
+        rot.requireDetection("votes");
+    }
+
     NodeContext context() {
         return settings.tune(new NodeContext())
                 .config(world.config(this, false))
-                .featureLevel(build.supportedLevel)
+                .featureLevel(build.supportedLevel())
                 .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
                 .clock(world.ports.clock(clock))
                 .backup(backup == null ? null : backup.context())
@@ -548,7 +572,6 @@ public final class SimMember {
         onHost.run();
         forget();
         world.ports.node(number).afterCrash(disk);
-        host.freeDisk();
         world.onEnded(this);
     }
 
@@ -565,7 +588,6 @@ public final class SimMember {
             log.onAllSynced();
             world.log(name + ": clean stop");
             forget();
-            host.freeDisk();
             world.onEnded(this);
         });
     }

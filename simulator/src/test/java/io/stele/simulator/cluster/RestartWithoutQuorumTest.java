@@ -57,7 +57,7 @@ class RestartWithoutQuorumTest {
         random = world.prng.stream(Decision.AUTH, 0, 0);
         admin = ClusterClient.passive(world, 100);
         bootAll();
-        if (world.members.stream().anyMatch(member -> member.build().reportedLevel < FeatureLevel.AUTH)) {
+        if (world.members.stream().anyMatch(member -> member.build().reportedLevel() < FeatureLevel.AUTH)) {
             return false;
         }
         world.runUntil(

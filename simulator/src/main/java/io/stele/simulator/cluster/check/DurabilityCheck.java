@@ -47,6 +47,7 @@ public final class DurabilityCheck {
                         member + " says " + text(message) + ", its disk has its vote for "
                                 + Long.toHexString(durableVote));
             }
+            member.onVote();
             checks.onVote(member, message.term(), candidate);
         } else if (message.type() == MessageType.APPEND_REPLY && !message.refused()) {
             checks.onAcknowledged(member, message.logIndex());

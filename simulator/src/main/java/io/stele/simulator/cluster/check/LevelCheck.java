@@ -36,22 +36,28 @@ import org.agrona.collections.LongHashSet;
  */
 public final class LevelCheck {
     private final Coverage coverage;
+
+    /** The level of the old release, which every member supports. */
+    private final int oldLevel;
+
     private final LongHashSet upgraded = new LongHashSet();
     private final EntryView view = new EntryView();
 
     /** The members as of the newest entry applied before the current duty cycle, until the level has risen. */
     private Membership membership;
 
+    private int clusterLevel;
     private boolean hasRisen;
 
-    public LevelCheck(Coverage coverage) {
+    public LevelCheck(Coverage coverage, int oldLevel) {
+        this.oldLevel = oldLevel;
         this.coverage = coverage;
     }
 
     public void onOpened(SimMember member) {
-        if (member.build() == Build.NEW) {
+        if (member.build().equals(Build.NEW)) {
             upgraded.add(member.memberId());
-        } else if (member.build() == Build.OLD && upgraded.contains(member.memberId())) {
+        } else if (member.build().supportedLevel() == oldLevel && upgraded.contains(member.memberId())) {
             coverage.note(Sometimes.MEMBER_ROLLED_BACK);
         }
         check(member);
@@ -63,9 +69,12 @@ public final class LevelCheck {
             return;
         }
         StateMachine machine = member.node().machine();
-        hasRisen = machine.featureLevel() > FeatureLevel.BASE;
+        hasRisen = machine.featureLevel() > oldLevel;
         if (hasRisen) {
             coverage.note(Sometimes.LEVEL_RAISED);
+            if (clusterLevel > FeatureLevel.BASE) {
+                coverage.note(Sometimes.LEVEL_RAISED_FROM_PREVIOUS);
+            }
             for (MemberRecord each : machine.members().members()) {
                 // A member that was added in this duty cycle may follow the level's entry in the log.
                 if ((membership == null || membership.contains(each.memberId()))
@@ -75,13 +84,14 @@ public final class LevelCheck {
             }
         }
         membership = machine.members().membership();
+        clusterLevel = machine.featureLevel();
     }
 
     /** Call whenever the member's log or state has changed. */
     public void check(SimMember member) {
         Node node = member.node();
         int level = node.superblock().featureLevel();
-        if (level > member.build().supportedLevel || node.machine().featureLevel() > level) {
+        if (level > member.build().supportedLevel() || node.machine().featureLevel() > level) {
             throw violation(member + " runs build " + member.build() + " with its superblock at level " + level
                     + " and its state at level " + node.machine().featureLevel());
         }
@@ -118,7 +128,7 @@ public final class LevelCheck {
         requireTooOld(member, e);
         check(member);
         try (FileStore files = member.disk.copy().mount()) {
-            DirectoryVersions.check(files, member.build().supportedLevel);
+            DirectoryVersions.check(files, member.build().supportedLevel());
         }
         if (member.applied() > 0 && !isDiskDamaged && membership.contains(member.memberId())) {
             // The real first release cannot stop itself, so it would now serve a cluster that it does not understand.
@@ -128,7 +138,7 @@ public final class LevelCheck {
     }
 
     private void requireTooOld(SimMember member, UnsupportedVersionException e) {
-        if (upgraded.isEmpty() || e.supported() != member.build().supportedLevel || e.found() <= e.supported()) {
+        if (upgraded.isEmpty() || e.supported() != member.build().supportedLevel() || e.found() <= e.supported()) {
             throw violation(member + " stopped without cause: " + e.getMessage());
         }
     }

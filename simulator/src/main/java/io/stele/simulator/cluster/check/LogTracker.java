@@ -133,7 +133,8 @@ public final class LogTracker {
 
     /** Records which entries corruption has removed. */
     public void onLost(Wal wal) {
-        long kept = keptOf(wal);
+        // An old image may begin with entries that a snapshot has skipped since, so it is tracked anew.
+        long kept = wal.firstIndex() < first ? wal.firstIndex() - 1 : keptOf(wal);
         for (long logIndex = Math.max(kept + 1, first); logIndex <= durableTo; logIndex++) {
             lost.add(RaftChecks.key(logIndex, term(logIndex)));
         }

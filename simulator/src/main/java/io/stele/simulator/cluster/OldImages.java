@@ -1,0 +1,104 @@
+package io.stele.simulator.cluster;
+
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.SimTime.SECOND_NS;
+
+import io.stele.simulator.Decision;
+import io.stele.simulator.Sometimes;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.wal.Superblock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/**
+ * Takes images of one member's disk, and knows which of them Stele promises to detect: the member has since served for
+ * over a minute, or after a later start, and its peers remember that. The image's own incarnation plays no part here,
+ * so a wrong rule for those numbers cannot excuse itself.
+ */
+final class OldImages {
+    /** Over a minute, also on the slowest clock. */
+    static final long SERVICE_NS = 65 * SECOND_NS;
+
+    private static final long POLL_NS = 100 * MS_NS;
+    private static final int POLLS_PER_IMAGE = 4;
+    private static final int IMAGES_MAX = 4;
+
+    /** {@code laterIncarnation}: what the peers had recorded when the image became old, for that reason. */
+    record Image(SimDisk disk, long laterIncarnation, Sometimes reason) {}
+
+    private final ClusterWorld world;
+    private final SimMember member;
+    private final SplittableRandom random;
+    private final List<Image> old = new ArrayList<>();
+
+    /** An image that the promise does not cover yet, or null. */
+    private SimDisk recent;
+
+    private int recentBootNumber;
+    private long servedNs;
+
+    OldImages(ClusterWorld world, SimMember member) {
+        this.world = world;
+        this.member = member;
+        random = world.prng.stream(Decision.IMAGE, member.number, 0);
+        if (world.options.injects(ClusterFault.OLD_IMAGE)) {
+            schedule();
+        }
+    }
+
+    /** Any peer may be the first that the member meets, so each must still remember. */
+    Optional<Image> anyDetectable() {
+        return old.isEmpty()
+                ? Optional.empty()
+                : Optional.of(old.get(random.nextInt(old.size())))
+                        .filter(image -> isRemembered(image.laterIncarnation));
+    }
+
+    private void schedule() {
+        world.scheduler.once(world.time.nanoTime() + POLL_NS, () -> {
+            if (!world.isFaultPhaseOver) {
+                poll();
+                schedule();
+            }
+        });
+    }
+
+    private void poll() {
+        if (member.rot.isDamaged()) {
+            return;
+        }
+        if (recent == null && random.nextInt(POLLS_PER_IMAGE) == 0) {
+            world.log(member + ": an image is taken");
+            recent = member.host.image();
+            recentBootNumber = member.bootNumber();
+            servedNs = 0;
+        } else if (recent != null
+                && member.isUp()
+                && !member.isPaused()
+                && member.node().status().ready()) {
+            servedNs += POLL_NS;
+            if (member.bootNumber() > recentBootNumber) {
+                keepIfRemembered(Sometimes.IMAGE_FROM_BEFORE_A_START);
+            } else if (servedNs > SERVICE_NS) {
+                keepIfRemembered(Sometimes.IMAGE_OVER_A_MINUTE_OLD);
+            }
+        }
+    }
+
+    private void keepIfRemembered(Sometimes reason) {
+        long incarnation = member.host.readDurable(Superblock::incarnation);
+        if (!member.node().superblock().hasNotes() && isRemembered(incarnation)) {
+            if (old.size() == IMAGES_MAX) {
+                old.remove(random.nextInt(IMAGES_MAX));
+            }
+            old.add(new Image(recent, incarnation, reason));
+            recent = null;
+        }
+    }
+
+    private boolean isRemembered(long incarnation) {
+        return world.members.stream().allMatch(peer -> peer == member || peer.rot.incarnationOf(member) >= incarnation);
+    }
+}

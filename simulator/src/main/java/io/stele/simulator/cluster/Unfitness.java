@@ -1,0 +1,31 @@
+package io.stele.simulator.cluster;
+
+import io.stele.simulator.cluster.DiskDelay.Calls;
+import java.util.EnumSet;
+
+/** The lasting reasons for which a running member cannot take a write. */
+enum Unfitness {
+    /** Another program also takes whatever space the member frees. */
+    FULL_DISK,
+    HUNG_DISK,
+    PAUSED,
+    ISOLATED;
+
+    /** Makes or keeps a member unfit. */
+    void impose(ClusterWorld world, SimMember member) {
+        switch (this) {
+            case FULL_DISK -> member.host.fillDisk(0);
+            case HUNG_DISK -> member.delay.begin(EnumSet.allOf(Calls.class), DiskDelay.HANG_NS, Scheduler.NEVER);
+            case PAUSED -> member.pause(Scheduler.NEVER);
+            case ISOLATED -> world.networkFaults.isolate(member);
+        }
+    }
+
+    /** Makes a member fit again, and starts it if it has stopped. */
+    static void end(ClusterWorld world, SimMember member) {
+        world.networkFaults.calm();
+        member.host.freeDisk();
+        member.resume();
+        member.boot();
+    }
+}
