@@ -175,7 +175,9 @@ final class ClusterClient implements ConnectedClient {
                 world.log("client " + number + " is answered by " + member + " " + call
                         + (error == null ? "" : ": " + error));
             }
-            world.answers.onAnswered(call);
+            if (world.hasOneHistory()) {
+                world.answers.onAnswered(call);
+            }
             listener.accept(call);
         }
     }

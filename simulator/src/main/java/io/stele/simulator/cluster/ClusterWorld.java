@@ -72,6 +72,9 @@ public final class ClusterWorld {
     /** Whether the fault phase is over. */
     boolean isFaultPhaseOver;
 
+    /** False once a script may have made several clusters of the members. */
+    private boolean hasOneHistory = true;
+
     /** Called when a member's process has ended. */
     Consumer<SimMember> onEnded = member -> {};
 
@@ -115,6 +118,20 @@ public final class ClusterWorld {
     /** Adds a line to the timeline. */
     void log(String line) {
         timeline.log(line);
+    }
+
+    /**
+     * Ends the checks that assume one history, while all members are stopped. Those of a single member go on: its files,
+     * its state, its feature level, and that it stops only with a cause.
+     */
+    void allowSeveralHistories() {
+        assert up().isEmpty();
+        answers.checkHistories();
+        hasOneHistory = false;
+    }
+
+    boolean hasOneHistory() {
+        return hasOneHistory;
     }
 
     void endEnvironment() {
@@ -191,6 +208,11 @@ public final class ClusterWorld {
     void onOpened(SimMember member) {
         timeline.fold(member.number);
         timeline.fold(member.node().log().lastIndex());
+        if (!hasOneHistory) {
+            levels.onOpened(member);
+            DiskCheck.running(member.node());
+            return;
+        }
         if (member.applied() > prefix.lastIndex()) {
             throw new Violation(
                     "atomicity",
@@ -307,7 +329,7 @@ public final class ClusterWorld {
     }
 
     void onEnding(SimMember member) {
-        if (member.isUp()) {
+        if (member.isUp() && hasOneHistory) {
             situations.onEnding(member);
             raft.onEnding(member);
             if (member.node().machine().indexes().queries().indexedCount() > 0) {

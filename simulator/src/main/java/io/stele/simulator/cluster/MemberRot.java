@@ -76,7 +76,8 @@ final class MemberRot {
         isOnUndetectedImage = true;
     }
 
-    private void replace(SimDisk image, String what) {
+    /** Gives a stopped member another disk. */
+    void replace(SimDisk image, String what) {
         lostTerm = remembered(member, Superblock::term);
         lostAcknowledgedTo = member.log.acknowledgedTo();
         member.host.restore(image);

@@ -37,6 +37,12 @@ final class NetworkFaults implements SimPeerFaults {
         calm();
     }
 
+    /** Undoes {@link #clear}, with at least this loss. */
+    void resume(int lostOfMillion) {
+        isFair = false;
+        storm(lostOfMillion);
+    }
+
     /** All links work again. */
     void calm() {
         for (int link = 0; link < cut.length; link++) {

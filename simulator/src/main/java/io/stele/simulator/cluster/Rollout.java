@@ -12,6 +12,9 @@ final class Rollout {
     private final Build old;
     private final Map<Integer, Build> installed = new TreeMap<>();
 
+    /** The build that a script has chosen for all members, or null. */
+    private Build chosen;
+
     Rollout(ClusterWorld world) {
         this.world = world;
         old = Build.release(world.options.oldLevel());
@@ -21,8 +24,15 @@ final class Rollout {
         }
     }
 
+    void installOnAll(Build build) {
+        chosen = build;
+    }
+
     /** The build that the member runs from its next start. */
     Build installedOn(SimMember member) {
+        if (chosen != null) {
+            return chosen;
+        }
         if (!world.options.hasLevels) {
             return old;
         }

@@ -2,6 +2,7 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.SimTime.MS_NS;
 
+import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
 import io.stele.index.KeyIndex;
 import io.stele.machine.StateMachine;
@@ -241,14 +242,14 @@ public final class SimMember {
         rot.requireDetection("votes");
     }
 
-    NodeContext context() {
+    private NodeContext context() {
         return settings.tune(new NodeContext())
                 .config(world.config(this, false))
                 .featureLevel(build.supportedLevel())
                 .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
                 .clock(world.ports.clock(clock))
                 .backup(backup == null ? null : backup.context())
-                .trace(world.raft.trace(this))
+                .trace(world.hasOneHistory() ? world.raft.trace(this) : RaftTrace.NONE)
                 .watchLimits(world.options.watchLimits(number))
                 .machine(limits -> world.options.machineLimits(limits, number))
                 .walRetainedBytes(world.options.walRetainedBytes)
@@ -442,6 +443,9 @@ public final class SimMember {
     }
 
     private void observe() {
+        if (!world.hasOneHistory()) {
+            return;
+        }
         long now = node().machine().appliedIndex();
         if (node().machine() != machineSeen) {
             machineSeen = node().machine();
@@ -456,7 +460,7 @@ public final class SimMember {
 
     /** The last duty cycle was interrupted, but clients may have replies for the entries that it applied. */
     private void reportApplied() {
-        if (node() != null && node().machine() == machineSeen) {
+        if (world.hasOneHistory() && node() != null && node().machine() == machineSeen) {
             long from = applied;
             applied = Math.max(from, node().machine().appliedIndex());
             if (applied > from) {
@@ -631,6 +635,9 @@ public final class SimMember {
 
         @Override
         public PeerLink peers(PeerLink link) {
+            if (!world.hasOneHistory()) {
+                return link;
+            }
             DurabilityCheck durability = new DurabilityCheck(SimMember.this, world.raft, diskFaults::takeVoteSynced);
             return world.ports.peers(new ObservedPeers(link, durability, SimMember.this, world));
         }

@@ -3,6 +3,7 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.simulator.Prng;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import java.util.function.Predicate;
@@ -65,7 +66,24 @@ public enum Profile {
     LOST_DISKS(options ->
             options.memberCount == 3 && options.injects(ClusterFault.LOST_DISK) && options.downNs < SECOND_NS / 2),
     UPGRADES(options -> options.memberCount == 3 && options.rolloutNs > 600 * MS_NS && options.downNs < SECOND_NS / 2),
-    AUTH(options -> options.authChangeNs > 0 && options.rolloutNs == 0);
+    AUTH(options -> options.authChangeNs > 0 && options.rolloutNs == 0),
+    OLD_IMAGES(ClusterOptions.UNFIT_SEEDS_FROM, options -> restoresImages(options) && options.agingNs() == 0),
+    AGED_IMAGES(ClusterOptions.UNFIT_SEEDS_FROM, options -> restoresImages(options) && options.agingNs() > 0),
+    FULL_DISKS(
+            ClusterOptions.UNFIT_SEEDS_FROM,
+            options -> options.injects(ClusterFault.FULL_DISK_LEADER) && options.rotMax == 0 && isQuick(options)),
+    UPGRADES_FROM_PREVIOUS(
+            ClusterOptions.UNFIT_SEEDS_FROM,
+            options -> options.rolloutNs > 600 * MS_NS && options.oldLevel() > FeatureLevel.BASE && isQuick(options)),
+    /** Quick elections, and no client or operator beside the {@link IdentityScenario}. */
+    IDENTITY(options -> options.electionMs <= 150
+            && options.fsyncNs < 2 * MS_NS
+            && options.watches == null
+            && options.leases == null
+            && options.once == null
+            && options.authChangeNs == 0
+            && options.rolloutNs == 0
+            && options.membershipChangeIntervalNs == 0);
 
     /** Moves every search to other seeds, to check that no test depends on a particular one. */
     private static final long SEED_OFFSET = Long.getLong("stele.sim.seedOffset", 0);
@@ -73,17 +91,35 @@ public enum Profile {
     @SuppressWarnings("ImmutableEnumChecker") // the predicates have no state
     private final Predicate<ClusterOptions> condition;
 
+    private final long firstSeed;
+
     Profile(Predicate<ClusterOptions> condition) {
+        this(ClusterSimulation.FIRST_SEED_WITH_ALL, condition);
+    }
+
+    Profile(long firstSeed, Predicate<ClusterOptions> condition) {
+        this.firstSeed = firstSeed;
         this.condition = condition;
     }
 
     /** All matching seeds, in ascending order. */
     public LongStream seeds() {
-        return LongStream.iterate(ClusterSimulation.FIRST_SEED_WITH_ALL + SEED_OFFSET, seed -> seed + 1)
-                .filter(seed -> {
-                    ClusterOptions options = new ClusterOptions(new Prng(seed));
-                    return isShortWithManyFaults(options) && condition.test(options);
-                });
+        return LongStream.iterate(firstSeed + SEED_OFFSET, seed -> seed + 1).filter(seed -> {
+            ClusterOptions options = new ClusterOptions(new Prng(seed));
+            return isShortWithManyFaults(options) && condition.test(options);
+        });
+    }
+
+    private static boolean restoresImages(ClusterOptions options) {
+        return options.injects(ClusterFault.OLD_IMAGE)
+                && options.injects(ClusterFault.FAILED_STARTS)
+                && options.memberCount == 3
+                && isQuick(options);
+    }
+
+    private static boolean isQuick(ClusterOptions options) {
+        return options.downNs < SECOND_NS / 2
+                && options.environment.syncNs() + options.environment.roundTripNs() < 20 * MS_NS;
     }
 
     private static boolean isShortWithManyFaults(ClusterOptions options) {

@@ -11,7 +11,6 @@ import io.stele.server.node.Node;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.cluster.Build;
 import io.stele.simulator.cluster.SimMember;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -55,7 +54,7 @@ public final class LevelCheck {
     }
 
     public void onOpened(SimMember member) {
-        if (member.build().equals(Build.NEW)) {
+        if (member.build().reportedLevel() > oldLevel) {
             upgraded.add(member.memberId());
         } else if (member.build().supportedLevel() == oldLevel && upgraded.contains(member.memberId())) {
             coverage.note(Sometimes.MEMBER_ROLLED_BACK);

@@ -1,4 +1,4 @@
-package io.stele.simulator.identity;
+package io.stele.simulator.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,16 +6,17 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.machine.FeatureLevel;
 import io.stele.simulator.Violation;
-import io.stele.simulator.identity.IdentitySimulation.Releases;
+import io.stele.simulator.cluster.IdentityScenario.Releases;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.PrimitiveIterator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dstele.identity.seeds=N} runs more seeds. */
-final class IdentitySimulationTest {
+@Tag("slow")
+final class IdentityScenariosTest {
     private static final int SEEDS = Integer.getInteger("stele.identity.seeds", 12);
-    private static final long FIRST = Long.getLong("stele.sim.seedOffset", 0);
     private static final int WITHOUT_ORIGINS = FeatureLevel.CLUSTER_ORIGIN - 1;
 
     /** Few seeds show the loss, and any change to the peers' messages makes them other ones. */
@@ -33,7 +34,7 @@ final class IdentitySimulationTest {
 
     @Test
     void shouldServeWhenUnmountedDisksReturn() {
-        LongStream.range(FIRST, FIRST + SEEDS).forEach(IdentitySimulation::runUnmounted);
+        Profile.IDENTITY.seeds().limit(SEEDS).forEach(IdentityScenario::runUnmounted);
     }
 
     @Test
@@ -42,9 +43,12 @@ final class IdentitySimulationTest {
         // Without origins, members mix the logs of two clusters. In some seeds that fails an assertion of Raft's
         // before a write is lost, so the search goes on.
         List<String> stopped = new ArrayList<>();
-        for (long seed = FIRST; seed < FIRST + SEARCHED_SEEDS_MAX; seed++) {
+        PrimitiveIterator.OfLong seeds =
+                Profile.IDENTITY.seeds().limit(SEARCHED_SEEDS_MAX).iterator();
+        while (seeds.hasNext()) {
+            long seed = seeds.nextLong();
             try {
-                IdentitySimulation.run(seed, releases);
+                IdentityScenario.run(seed, releases);
             } catch (Violation violation) {
                 assertEquals("last copy", violation.check(), violation.getMessage());
                 return;
@@ -57,8 +61,10 @@ final class IdentitySimulationTest {
 
     /** How many seeds end with a second cluster beside the first. */
     private static long countSplits(Releases releases) {
-        return LongStream.range(FIRST, FIRST + SEEDS)
-                .filter(seed -> IdentitySimulation.run(seed, releases))
+        return Profile.IDENTITY
+                .seeds()
+                .limit(SEEDS)
+                .filter(seed -> IdentityScenario.run(seed, releases))
                 .count();
     }
 }
