@@ -111,6 +111,11 @@ final class MemberRot {
         return remembered(member, superblock -> superblock.peerIncarnation(other.memberId()));
     }
 
+    /** The boot ID of that incarnation. */
+    long bootIdOf(SimMember other) {
+        return remembered(member, superblock -> superblock.peerBootId(other.memberId()));
+    }
+
     /** Reads a value from the durable superblock; 0 if there is none. */
     private static long remembered(SimMember member, Function<Superblock, Long> what) {
         return member.disk.names().contains(Superblock.NAME) ? member.host.readDurable(what) : 0;

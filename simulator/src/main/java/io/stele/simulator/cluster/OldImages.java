@@ -89,13 +89,17 @@ final class OldImages {
 
     private void keepIfRemembered(Sometimes reason) {
         long incarnation = member.host.readDurable(Superblock::incarnation);
-        if (!member.node().superblock().hasNotes() && isRemembered(incarnation)) {
+        if (!member.node().superblock().hasNotes() && isRemembered(incarnation) && isStartAcknowledged()) {
             if (old.size() == IMAGES_MAX) {
                 old.remove(random.nextInt(IMAGES_MAX));
             }
             old.add(new Image(recent, incarnation, reason));
             recent = null;
         }
+    }
+
+    private boolean isStartAcknowledged() {
+        return world.members.stream().allMatch(peer -> peer == member || peer.rot.bootIdOf(member) == member.bootId());
     }
 
     private boolean isRemembered(long incarnation) {

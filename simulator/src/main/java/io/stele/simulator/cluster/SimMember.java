@@ -133,6 +133,11 @@ public final class SimMember {
         return bootNumber;
     }
 
+    /** The seed of its current process, by which its peers know that process. */
+    long bootId() {
+        return Prng.hash(world.prng.seed(), Decision.BOOT, number, bootNumber) >>> 1 | 1;
+    }
+
     public long memberId() {
         return host.memberId();
     }
@@ -254,7 +259,7 @@ public final class SimMember {
                 .machine(limits -> world.options.machineLimits(limits, number))
                 .walRetainedBytes(world.options.walRetainedBytes)
                 .leaseCheckpointMs(world.options.leaseCheckpointMs)
-                .seed(Prng.hash(world.prng.seed(), Decision.BOOT, number, bootNumber) >>> 1 | 1);
+                .seed(bootId());
     }
 
     private void onAnswerBegun(long correlationId, boolean isLate) {
