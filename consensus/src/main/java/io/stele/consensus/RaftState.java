@@ -48,6 +48,7 @@ final class RaftState {
             RaftTrace trace) {
         this.config = config.validate();
         this.log = new RaftLog(log, staging, hardState.applied(), config.unstableBytesMax());
+        this.log.commitTo(hardState.commit());
         this.trace = trace;
         this.term = hardState.term();
         this.vote = hardState.vote();

@@ -311,8 +311,9 @@ public final class RaftLog {
 
     /**
      * A leader appends a membership entry only after the previous one is committed. A member that holds two can
-     * therefore commit the earlier one, even after a restart has reset its commit index. Otherwise it could restart two
-     * configurations behind and be elected by a quorum that does not intersect the current one.
+     * therefore commit the earlier one. Otherwise it could restart two configurations behind and be elected by a quorum
+     * that does not intersect the current one. A saved commit index does not prevent that: a follower can sync both
+     * entries and lose power before it has applied either.
      */
     private void noteMembership(long logIndex) {
         if (!memberships.isEmpty()) {

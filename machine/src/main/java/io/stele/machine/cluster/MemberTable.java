@@ -97,6 +97,15 @@ public final class MemberTable {
         return record != null && record.autoPromotes();
     }
 
+    /** Whether an encoded change sets no more than a member's name and client URLs. */
+    public static boolean onlyPublishes(DirectBuffer buffer, int offset, int length) {
+        MembershipChange change = MembershipChange.decode(buffer, offset, length);
+        MemberRecord record = record(change.context());
+        return change.stepCount() == 1
+                && change.kind(0) == MembershipChange.Kind.UPDATE
+                && (record == null || record.peerUrls() == null);
+    }
+
     private static MemberRecord record(DirectBuffer context) {
         return context.capacity() == 0 ? null : MemberRecord.decode(context, 0, context.capacity());
     }

@@ -100,6 +100,11 @@ final class Applier {
                 wait = ApplyWait.WRITE;
                 break;
             }
+            verify(next);
+            if (!log.durableCommit().prepare(next, entry, committedTo)) {
+                wait = ApplyWait.COMMIT_INDEX;
+                break;
+            }
             boolean isAwaited = apply(next);
             nowNs = clock.nanoTime();
             diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
@@ -110,6 +115,9 @@ final class Applier {
 
     /** The payload of a long put is not read here: its checksum goes with the value, and is verified on each read. */
     private void verify(long logIndex) {
+        if (entry.length() > LongBuffer.HEAP_LENGTH_MAX) {
+            betweenLongSteps.run();
+        }
         boolean isCarried =
                 state.machine().checks().carriesChecksum(entry.type(), entry.buffer(), entry.offset(), entry.length());
         log.verifyCopy(logIndex, isCarried ? entry.crc() : crc.of(entry.buffer(), entry.offset(), entry.length()));
@@ -118,10 +126,6 @@ final class Applier {
     /** Applies the entry that was just read; returns whether a client of this member waited for it. */
     private boolean apply(long logIndex) {
         boolean isLong = entry.length() > LongBuffer.HEAP_LENGTH_MAX;
-        if (isLong) {
-            betweenLongSteps.run();
-        }
-        verify(logIndex);
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());
         state.apply(logIndex, entry, reply);
         backup.onApplied(state.machine());

@@ -138,19 +138,22 @@ class AuthClusterTest {
     }
 
     @Test
-    void shouldServeNoClientAfterACrashUntilItsAuthChangesAreAppliedAgain() {
+    void shouldEnforceItsAuthChangesWithoutALeaderAfterACrash() {
         admin(PUT);
         Caller user = loginAt(leader);
         leader.restart();
         assertNull(ask(leader, ROOT, change(AuthChange.USER_DELETE, "u", "")));
         cluster.members.forEach(Member::kill);
         leader.start();
+        assertEquals(ApiError.NO_LEADER, ask(leader, user, blank(RequestType.STATUS)), "before the replay");
         for (Caller caller : List.of(user, Caller.ANONYMOUS)) {
+            ApiError denial = caller.equals(user) ? ApiError.INVALID_AUTH_TOKEN : ApiError.USER_NAME_EMPTY;
             for (RequestType type : List.of(RequestType.SNAPSHOT, RequestType.STATUS, RequestType.ACCESS_CHECK)) {
-                assertEquals(ApiError.NO_LEADER, ask(leader, caller, blank(type)));
+                assertEquals(denial, ask(leader, caller, blank(type)));
             }
-            assertEquals(ApiError.NO_LEADER, ask(leader, caller, watch("k", "")));
+            assertEquals(denial, ask(leader, caller, watch("k", "")));
         }
+        assertNull(ask(leader, ROOT, blank(RequestType.STATUS)));
         assertNull(ask(leader, Caller.PROBE, blank(RequestType.STATUS)));
         cluster.others(leader).forEach(Member::start);
         assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(leader, user, GET));

@@ -387,7 +387,7 @@ public final class SimMember {
             world.levels.check(this);
             wakeSyncAgent();
         }
-        if (node().superblock().hasNotedVote()) {
+        if (node().syncAgent().isSavePending()) {
             wakeSyncAgent();
         }
         if (node().log().wantsWork()) {
@@ -479,8 +479,8 @@ public final class SimMember {
         if (!isUp() || isLate(syncSlot, Calls.WAL_SYNCS)) {
             return;
         }
-        boolean savesVote = node().superblock().hasNotedVote();
-        if (node().syncAgent().hasWork() && beginsSyncs(syncSlot, savesVote ? SUPERBLOCK_SYNCS : 1)) {
+        boolean savesSuperblock = node().syncAgent().isSavePending();
+        if (node().syncAgent().hasWork() && beginsSyncs(syncSlot, savesSuperblock ? SUPERBLOCK_SYNCS : 1)) {
             return;
         }
         begunSyncs.remove(syncSlot);

@@ -187,6 +187,17 @@ public final class Superblock implements AutoCloseable {
         return content.vote;
     }
 
+    public SavedCommit commit() {
+        return content.commit;
+    }
+
+    /** Stages the commit index for the next save. */
+    public void noteCommit(SavedCommit commit) {
+        SuperblockContent next = noted.next();
+        next.commit = commit;
+        noted = next;
+    }
+
     /** The highest feature level of anything that may be in this data directory. */
     public int featureLevel() {
         return content.featureLevel;

@@ -32,6 +32,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * number at 1016. It is written only above level 1: the first release refuses version 3, and must be able to open a
  * level 1 directory. Later versions must keep the magic, version, copy number and checksum where they are.
  *
+ * <p>The {@link SavedCommit} has its index at 996 and its term at 1004, in versions 2 and 3. Bit 63 of the index is
+ * {@code coversAccess}. Releases up to 0.6.0 write zeros there.
+ *
  * <p>The status of the {@link ClusterOrigin} is a 32-bit number at 1012, in versions 2 and 3. Releases without origins
  * keep all flags and write zeros there, so a directory that one of them has used keeps its ID and becomes legacy.
  */
@@ -57,11 +60,14 @@ final class SuperblockContent {
     private static final int VOTE_FLOOR_TERM_OFFSET = 80;
     private static final int PEER_COUNT_OFFSET = 88;
     private static final int PEERS_OFFSET = 96;
+    private static final int COMMIT_INDEX_OFFSET = 996;
+    private static final int COMMIT_TERM_OFFSET = 1004;
     private static final int ORIGIN_STATUS_OFFSET = 1012;
     private static final int FEATURE_LEVEL_OFFSET = 1016;
     private static final int CRC_OFFSET = 1020;
     private static final int CRC_OFFSET_OF_VERSION_1 = 508;
     private static final int FLAG_BITS = Long.SIZE - ClusterOrigin.ID_BITS;
+    private static final long COVERS_ACCESS = 1L << 63;
     private static final int PEER_FIELDS = 3;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
@@ -70,6 +76,7 @@ final class SuperblockContent {
     long memberId;
     long term;
     long vote;
+    SavedCommit commit = SavedCommit.INITIAL;
     long flags;
     long incarnation;
     long voteFloorIndex;
@@ -87,6 +94,7 @@ final class SuperblockContent {
         next.memberId = memberId;
         next.term = term;
         next.vote = vote;
+        next.commit = commit;
         next.flags = flags;
         next.incarnation = incarnation;
         next.voteFloorIndex = voteFloorIndex;
@@ -139,6 +147,8 @@ final class SuperblockContent {
         block.putLong(MEMBER_ID_OFFSET, memberId, ORDER);
         block.putLong(TERM_OFFSET, term, ORDER);
         block.putLong(VOTE_OFFSET, vote, ORDER);
+        block.putLong(COMMIT_INDEX_OFFSET, commit.logIndex() | (commit.coversAccess() ? COVERS_ACCESS : 0), ORDER);
+        block.putLong(COMMIT_TERM_OFFSET, commit.term(), ORDER);
         block.putLong(FLAGS_OFFSET, origin.id() << FLAG_BITS | flags, ORDER);
         block.putInt(ORIGIN_STATUS_OFFSET, origin.status().code(), ORDER);
         block.putLong(INCARNATION_OFFSET, incarnation, ORDER);
@@ -170,6 +180,13 @@ final class SuperblockContent {
         content.memberId = block.getLong(MEMBER_ID_OFFSET, ORDER);
         content.term = block.getLong(TERM_OFFSET, ORDER);
         content.vote = block.getLong(VOTE_OFFSET, ORDER);
+        long commit = block.getLong(COMMIT_INDEX_OFFSET, ORDER);
+        content.commit = version == 1
+                ? SavedCommit.UNKNOWN
+                : new SavedCommit(
+                        commit & ~COVERS_ACCESS,
+                        block.getLong(COMMIT_TERM_OFFSET, ORDER),
+                        (commit & COVERS_ACCESS) != 0);
         long flagsAndOrigin = block.getLong(FLAGS_OFFSET, ORDER);
         content.flags = flagsAndOrigin & ((1 << FLAG_BITS) - 1);
         content.origin = version == 1

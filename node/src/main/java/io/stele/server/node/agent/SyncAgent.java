@@ -22,7 +22,8 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>A failed fsync leaves the durable index where it was and stops the node; it is never retried.
  *
- * <p>It also saves a new term and vote, since nothing is acknowledged before those are durable.
+ * <p>It also saves a new term and vote, since nothing is acknowledged before those are durable, and a commit index
+ * for which an apply waits.
  */
 public final class SyncAgent implements Agent {
 
@@ -38,6 +39,7 @@ public final class SyncAgent implements Agent {
     private volatile long requestedPosition;
     private volatile long durable;
 
+    private volatile boolean isSaveRequested;
     private long syncedPosition;
 
     private final Durations durations = Durations.ofDisk();
@@ -75,6 +77,17 @@ public final class SyncAgent implements Agent {
         return true;
     }
 
+    /** Node thread: saves what is staged in the superblock before the next fsync of the log. */
+    public void requestSave() {
+        isSaveRequested = true;
+        wake();
+    }
+
+    /** Any thread: whether the next step is a save of the superblock. */
+    public boolean isSavePending() {
+        return isSaveRequested || metadata.isHardStatePending();
+    }
+
     /** Any thread: the last entry known durable, to be read with {@link #index} and {@link #epoch}. */
     public long durable() {
         return durable;
@@ -102,12 +115,13 @@ public final class SyncAgent implements Agent {
 
     /** For the thread that runs this agent. */
     public boolean hasWork() {
-        return metadata.isHardStatePending() || requestedPosition != syncedPosition;
+        return isSavePending() || requestedPosition != syncedPosition;
     }
 
     @Override
     public int doWork() {
-        if (metadata.isHardStatePending()) {
+        if (isSavePending()) {
+            isSaveRequested = false;
             metadata.saveStaged();
         } else if (requestedPosition != syncedPosition) {
             fsync();

@@ -18,11 +18,18 @@ public final class DiskHealth {
     /** A vote takes two fsyncs, and may wait for another save of the superblock. */
     private static final int SYNCS_OF_VOTE_MAX = 4;
 
-    /** What the next committed entry needs from the page file. */
+    /** What the next committed entry needs from the disk. */
     public enum ApplyWait {
-        NONE,
-        READ,
-        WRITE
+        NONE("nothing"),
+        READ("a read of the page file"),
+        WRITE("a write to the page file"),
+        COMMIT_INDEX("a superblock fsync");
+
+        private final String text;
+
+        ApplyWait(String text) {
+            this.text = text;
+        }
     }
 
     private final ReplicatedLog log;
@@ -155,8 +162,7 @@ public final class DiskHealth {
                     + " s for a WAL fsync";
         }
         if (apply.isStalled()) {
-            return "entry " + (appliedIndex + 1) + " has waited " + apply.stalledSeconds() + " s for a "
-                    + (applyWait == ApplyWait.READ ? "read of" : "write to") + " the page file";
+            return "entry " + (appliedIndex + 1) + " has waited " + apply.stalledSeconds() + " s for " + applyWait.text;
         }
         if (append.isStalled()) {
             return "new entries have waited " + append.stalledSeconds() + " s for "

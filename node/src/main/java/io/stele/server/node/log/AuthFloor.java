@@ -1,47 +1,29 @@
 package io.stele.server.node.log;
 
 import io.stele.machine.MachineView;
-import io.stele.machine.StateMachine;
-import io.stele.machine.auth.PrincipalEntry;
-import io.stele.machine.request.RequestType;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
-import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.TokenAction;
-import io.stele.transport.codec.TokenRequestDecoder;
 
 /**
  * The last log entry that may have restricted access before this process started.
+ * Until the member has applied that entry again, its state must not decide on a client's access.
  *
- * <p>The commit index is not durable, so a restarted member applies the entries after its checkpoint again only when a
- * leader confirms them. It applied only what its WAL held durably, so the WAL shows whether an auth change is among
- * them. Until it has applied that change, its state must not decide on a client's access.
+ * <p>The entry is within the {@link DurableCommit}, so the wait ends with the replay. Only a member that has lost log
+ * entries, or that an older release ran last, needs a leader to reach it.
  */
 public final class AuthFloor {
 
     private long logIndex;
     private long term;
 
-    AuthFloor(Wal wal, long appliedIndex) {
+    /** {@code enforcedIndex}: the last entry that the member may have enforced. */
+    AuthFloor(Wal wal, long appliedIndex, long enforcedIndex) {
         EntryView entry = new EntryView();
-        for (long next = appliedIndex + 1; next <= wal.lastIndex(); next++) {
-            if (wal.read(next, entry) && mayRestrictAccess(entry)) {
+        for (long next = appliedIndex + 1; next <= enforcedIndex; next++) {
+            if (wal.read(next, entry) && EntryEffect.of(entry).mayRestrictAccess()) {
                 moveTo(next, entry.term());
             }
         }
-    }
-
-    private static boolean mayRestrictAccess(EntryView entry) {
-        if (entry.type() != StateMachine.COMMAND && entry.type() != PrincipalEntry.TYPE) {
-            return false;
-        }
-        RequestType type = RequestType.of(entry.buffer(), entry.offset());
-        return type == RequestType.AUTH_CHANGE
-                || (type == RequestType.TOKEN
-                        && new TokenRequestDecoder()
-                                        .wrapAndApplyHeader(entry.buffer(), entry.offset(), new MessageHeaderDecoder())
-                                        .action()
-                                == TokenAction.EXPIRE);
     }
 
     /** Also for entries that the member has lost: any of them may have been an auth change. */
@@ -50,9 +32,13 @@ public final class AuthFloor {
         term = newTerm;
     }
 
-    /** An applied entry of a later term shows that the floor's entry was applied too, or overwritten. */
     public boolean isReachedBy(MachineView machine) {
-        return logIndex == 0 || machine.appliedIndex() >= logIndex || machine.appliedTerm() > term;
+        return logIndex == 0 || isReachedBy(machine.appliedIndex(), machine.appliedTerm());
+    }
+
+    /** A committed entry of a later term shows that the floor's entry comes before it, or was overwritten. */
+    boolean isReachedBy(long committedIndex, long committedTerm) {
+        return committedIndex >= logIndex || committedTerm > term;
     }
 
     /** The member has applied all that a read index showed to be committed. */

@@ -53,7 +53,9 @@ public final class RaftSetup {
                 .uncommittedEntriesMax(PENDING_MAX)
                 .unstableBytesMax(Math.max(cycleBytes, ENTRY_BYTES_MAX + APPEND_BYTES_MAX))
                 .uncommittedBytesMax(UNCOMMITTED_BYTES_MAX + cycleBytes);
-        HardState hardState = new HardState(metadata.term(), metadata.vote(), appliedIndex);
+        long savedCommit = DurableCommit.recover(metadata, wal, appliedIndex).logIndex();
+        HardState hardState =
+                new HardState(metadata.term(), metadata.vote(), appliedIndex, Math.max(appliedIndex, savedCommit));
         Raft raft = new Raft(raftConfig, new WalLogReader(wal), new WalStagingArea(wal), hardState, membership, trace);
         raft.raiseVoteFloor(metadata.voteFloorIndex(), metadata.voteFloorTerm());
         if (metadata.isFenced()) {

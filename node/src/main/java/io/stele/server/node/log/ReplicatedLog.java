@@ -50,6 +50,7 @@ public final class ReplicatedLog {
     private final MemberLevel level;
     private final WalLogReader reader;
 
+    private final DurableCommit durableCommit;
     private final AuthFloor authFloor;
     private final SetAsideWrites setAside;
     private long logEpoch;
@@ -78,7 +79,8 @@ public final class ReplicatedLog {
         setAside = new SetAsideWrites(files, wal);
         appliedIndex = raft.appliedIndex();
         fsyncMark = sync.durable();
-        authFloor = new AuthFloor(wal, raft.appliedIndex());
+        durableCommit = new DurableCommit(metadata, wal, appliedIndex, sync, segmentRecycler);
+        authFloor = durableCommit.authFloor();
         if (metadata.hasVoteFloor()) {
             authFloor.moveTo(Math.max(metadata.voteFloorIndex(), wal.lastIndex()), metadata.voteFloorTerm());
         }
@@ -103,6 +105,10 @@ public final class ReplicatedLog {
 
     public MemberLevel level() {
         return level;
+    }
+
+    public DurableCommit durableCommit() {
+        return durableCommit;
     }
 
     public AuthFloor authFloor() {
@@ -260,8 +266,8 @@ public final class ReplicatedLog {
         if (!metadata.hasVoteFloor() || raft.hasVoteFloor()) {
             return false;
         }
+        durableCommit.onLogRepaired(raft.term());
         metadata.clearVoteFloor();
-        authFloor.moveTo(wal.lastIndex(), raft.term());
         return true;
     }
 

@@ -20,6 +20,7 @@ import io.stele.transport.peer.StreamKind;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
@@ -51,6 +52,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final LongHashSet acknowledgedBy = new LongHashSet();
     private final LongHashSet refused = new LongHashSet();
     private final ForeignMembers foreign = new ForeignMembers();
+    private final Long2LongHashMap appliedIndexes = new Long2LongHashMap(-1);
     private final RequestedMoves requestedMoves = new RequestedMoves();
     private final Long2ObjectHashMap<Relation> relations = new Long2ObjectHashMap<>();
 
@@ -181,7 +183,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return requestedMoves;
     }
 
-    /** Whether this member itself was removed some time ago. */
+    void onApplied(long memberId, long appliedIndex) {
+        appliedIndexes.put(memberId, Math.max(0, appliedIndex));
+    }
+
+    /** Whether this member itself was removed some time ago, and the remaining voters can do without it. */
     public boolean isLongRemoved(long nowNs) {
         MemberTable members = state.machine().members();
         if (members.membership().isEmpty() || members.membership().contains(selfId)) {
@@ -191,7 +197,12 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         if (removedSinceNs == 0) {
             removedSinceNs = nowNs;
         }
-        return nowNs - removedSinceNs >= REMOVED_LONG_NS;
+        // Two or more voters are also a quorum of the configuration before. A single one needs this member's vote
+        // after a restart, until it has applied the removal.
+        long[] voters = members.membership().voters();
+        boolean isNeeded = voters.length == 1
+                && appliedIndexes.get(voters[0]) < state.machine().appliedIndex();
+        return !isNeeded && nowNs - removedSinceNs >= REMOVED_LONG_NS;
     }
 
     @SuppressWarnings("ReferenceEquality") // a snapshot brings another table
@@ -360,6 +371,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     void disconnect(long memberId) {
         link.removePeer(memberId);
         names.remove(memberId);
+        appliedIndexes.remove(memberId);
         versions.remove(memberId);
         relations.remove(memberId);
     }

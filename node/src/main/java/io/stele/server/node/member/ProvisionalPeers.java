@@ -69,6 +69,7 @@ public final class ProvisionalPeers {
 
     /** Sends the member list to a peer that has applied less and has another membership. */
     void onState(long memberId, long appliedIndex, long memberDigest) {
+        peers.onApplied(memberId, appliedIndex);
         if (appliedIndex >= state.machine().appliedIndex()
                 || memberDigest == state.machine().members().digestLow()
                 || state.isFenced()) {

@@ -2,6 +2,7 @@ package io.stele.server.node.metadata;
 
 import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.SavedCommit;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.WalSalvage;
 
@@ -57,7 +58,7 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.notedOrigin();
     }
 
-    // Term, vote and vote floor
+    // Term, vote, commit index and vote floor
 
     public long term() {
         return superblock.term();
@@ -77,13 +78,21 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.hasNotedVote();
     }
 
-    /** Brings {@link #term} and {@link #vote} up to what is durable. */
+    /** Brings {@link #term}, {@link #vote} and {@link #commit} up to what is durable. */
     public void publishHardState() {
         hasPublished |= superblock.takeNotes();
     }
 
     public void saveHardState(long term, long vote) {
         superblock.save(term, vote);
+    }
+
+    public SavedCommit commit() {
+        return superblock.commit();
+    }
+
+    public void stageCommit(SavedCommit commit) {
+        superblock.noteCommit(commit);
     }
 
     /** The vote floor is the last entry that the member may have acknowledged before it lost part of its log. */

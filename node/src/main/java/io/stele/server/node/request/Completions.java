@@ -60,7 +60,7 @@ public final class Completions {
         Envelope request = pending.removeOldest();
 
         if (entry.type() == StateMachine.MEMBERSHIP) {
-            members.onApplied(request, entry, nowNs);
+            members.onApplied(request, entry);
         } else {
             delayed.onApplied(request, nowNs);
         }

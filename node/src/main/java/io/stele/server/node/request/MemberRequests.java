@@ -28,7 +28,6 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.MoveLeaderReplyEncoder;
 import io.stele.transport.codec.MoveLeaderRequestDecoder;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,9 +44,6 @@ public final class MemberRequests {
 
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A change that is applied but not yet covered by a checkpoint. */
-    private record Unsettled(Envelope envelope, long memberId, long change, long deadlineNs) {}
-
     private final NodeConfig config;
     private final StateView state;
     private final Peers peers;
@@ -61,11 +57,9 @@ public final class MemberRequests {
     private final ExpandableArrayBuffer context = new ExpandableArrayBuffer();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final ArrayDeque<Unsettled> unsettled = new ArrayDeque<>();
     private final Queue<String> invited = new ConcurrentLinkedQueue<>();
     private long addedCount;
     private long nextPublishNs;
-    private long nextCandidacyNs;
 
     private Envelope transfer;
     private long transferTarget;
@@ -88,7 +82,6 @@ public final class MemberRequests {
         raft = log.proposer();
         leadership = log.leadership();
         promotion = new AutoPromotion(config, raft, state, peers, nowNs);
-        nextCandidacyNs = nowNs;
     }
 
     void list(Envelope envelope) {
@@ -211,8 +204,8 @@ public final class MemberRequests {
     }
 
     /**
-     * A leader that is one of two voters transfers leadership instead of removing itself. The remaining member must
-     * durably know that it is alone before the client gets a reply, and it can ensure that only as the leader.
+     * A leader that is one of two voters transfers leadership instead of removing itself. The reply proves only that
+     * the leader has saved the commit index, and it is the remaining voter that needs it once the other has gone.
      */
     private boolean transfersLeadershipFirst(long memberId) {
         Membership membership = raft.membership();
@@ -223,25 +216,6 @@ public final class MemberRequests {
             if (voter != memberId) {
                 leadership.transferLeadership(voter);
             }
-        }
-        return true;
-    }
-
-    /**
-     * On a follower: whether it must become the leader first, because the change leaves it alone. If the leader
-     * transferred leadership only on receiving the request, this member's client would get no reply.
-     */
-    boolean mustBecomeLeaderFirst(Envelope envelope, long nowNs) {
-        MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
-        request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
-        Membership membership = raft.membership();
-        boolean isLeft = membership.voterCount() == 2 && membership.isVoter(raft.memberId());
-        if (!isLeft || !isRemoval(request.operation()) || request.memberId() != raft.leaderId()) {
-            return false;
-        }
-        if (nowNs - nextCandidacyNs >= 0) {
-            nextCandidacyNs = nowNs + config.electionTimeoutNs();
-            leadership.transferLeadership(raft.memberId());
         }
         return true;
     }
@@ -337,37 +311,10 @@ public final class MemberRequests {
         }
     }
 
-    /**
-     * Replies to an applied change. If this member is now the sole voter, the reply waits for a checkpoint, because a
-     * restart before it would need the removed member's vote.
-     */
-    void onApplied(Envelope envelope, EntryView entry, long nowNs) {
+    /** Replies to an applied change. */
+    void onApplied(Envelope envelope, EntryView entry) {
         MembershipChange change = MembershipChange.decode(entry.buffer(), entry.offset(), entry.length());
-        long memberId = change.stepCount() == 0 ? 0 : change.memberId(0);
-        if (state.machine().members().membership().isSoleVoter(raft.memberId())) {
-            long deadlineNs = nowNs + Envelope.TIMEOUT_NS;
-            long number = state.machine().members().changeCount();
-            unsettled.add(new Unsettled(envelope, memberId, number, deadlineNs));
-        } else {
-            sendList(envelope, memberId);
-        }
-    }
-
-    private int settle(long nowNs) {
-        int workCount = 0;
-        while (!unsettled.isEmpty()) {
-            Unsettled oldest = unsettled.peek();
-            if (oldest.change <= state.durableMemberChanges()) {
-                sendList(oldest.envelope, oldest.memberId);
-            } else if (nowNs - oldest.deadlineNs >= 0) {
-                responder.fail(oldest.envelope, ApiError.TIMEOUT);
-            } else {
-                break;
-            }
-            unsettled.poll();
-            workCount++;
-        }
-        return workCount;
+        sendList(envelope, change.stepCount() == 0 ? 0 : change.memberId(0));
     }
 
     void moveLeader(Envelope envelope, long nowNs) {
@@ -395,7 +342,7 @@ public final class MemberRequests {
     }
 
     int doWork(InternalRequests requests, long nowNs) {
-        int workCount = settle(nowNs) + watchTransfer(nowNs) + publish(requests, nowNs);
+        int workCount = watchTransfer(nowNs) + publish(requests, nowNs);
         return workCount + addInvited(requests) + promotion.doWork(nowNs);
     }
 

@@ -274,10 +274,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private void reconfigure(Envelope request, long nowNs) {
         members.anticipateUpdate(request, nowNs);
-        boolean isLeader = raft.isLeader();
-        if (!isLeader && !members.mustBecomeLeaderFirst(request, nowNs)) {
+        if (!raft.isLeader()) {
             forward(request, nowNs);
-        } else if (!isLeader || !members.change(request, nowNs)) {
+        } else if (!members.change(request, nowNs)) {
             heldChanges.hold(request, ApiError.NO_LEADER, nowNs);
         }
     }

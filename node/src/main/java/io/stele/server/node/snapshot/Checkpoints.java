@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
  * <p>A checkpoint of a large store can take longer than the log takes to grow by that much. It then runs without rests,
  * and a leader admits writes in step with its progress, so that the log to replay stays within about three intervals.
  *
- * <p>A membership change is checkpointed at once. After a restart, only other members can confirm that the last entries
- * are committed, and the removed member may have been the only other one.
+ * <p>A membership change is checkpointed at once. The checks before a start read the member list from the page file,
+ * and so does an older release after a rollback.
  *
  * <p>The WAL to replay is bounded. Once the WAL has grown by half of {@code --checkpoint-bytes} during a checkpoint,
  * the checkpoint stops pausing, and the leader admits one more interval in step with its progress. A restart replays
