@@ -94,7 +94,10 @@ public final class IncarnationHandshake {
         standing = new LiveStanding(metadata, log, peers, address, this::isComplete);
         origins = new OriginCheck(metadata, log, peers, standing);
         codec = new HandshakeCodec(knowsOrigins());
-        usedIncarnation = Math.max(metadata.incarnation(), knowsOrigins() ? 0 : 1);
+        if (!knowsOrigins() && metadata.incarnation() == 0) {
+            metadata.resetIncarnation();
+        }
+        usedIncarnation = metadata.incarnation();
         nextSendNs = nowNs;
         nextRepeatNs = nowNs;
         nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
@@ -247,7 +250,7 @@ public final class IncarnationHandshake {
 
     private void sendHandshake(long memberId, boolean asks) {
         boolean tells = origins.mayTellIncarnation(memberId);
-        long number = knowsOrigins() ? incarnation().own() : Math.max(1, metadata.incarnation());
+        long number = knowsOrigins() ? incarnation().own() : metadata.incarnation();
         codec.write(tells ? number : 0, config.bootId(), log.level().onDisk())
                 .knownIncarnation(tells ? metadata.peerIncarnation(memberId) : 0)
                 .knownBootId(tells ? metadata.peerBootId(memberId) : 0)

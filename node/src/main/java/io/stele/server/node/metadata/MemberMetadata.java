@@ -177,7 +177,7 @@ public final class MemberMetadata implements AutoCloseable {
 
     /** After a disk rollback: makes peers recognise this directory as stale at each later start. */
     public void resetIncarnation() {
-        assert hasUnboundedVoteFloor();
+        assert hasUnboundedVoteFloor() || incarnation() == 0;
         superblock.resetIncarnation();
     }
 
