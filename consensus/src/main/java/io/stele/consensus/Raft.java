@@ -188,14 +188,19 @@ public final class Raft implements Leadership, Proposer {
         state.abstainThrough(lastTerm);
     }
 
+    /** Becomes a follower without a leader, on joining a history in which this term may have another leader. */
+    public void forgetLeader() {
+        assert !readyTaken;
+        state.becomeFollower(state.term(), 0);
+        state.candidate().withdraw();
+    }
+
     /**
      * Becomes a follower, and drops the entries after the commit index. Safe only if no leader of the member's
      * history can have committed them, or under a vote floor that covers them.
      */
     public void discardUncommitted() {
-        assert !readyTaken;
-        state.becomeFollower(state.term(), 0);
-        state.candidate().withdraw();
+        forgetLeader();
         if (log.lastIndex() > log.committed()) {
             log.truncateFrom(log.committed() + 1);
             trace.onTruncate(config.memberId(), log.committed() + 1);

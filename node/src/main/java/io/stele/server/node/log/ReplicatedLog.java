@@ -253,6 +253,11 @@ public final class ReplicatedLog {
         }
     }
 
+    /** See {@link Raft#forgetLeader}. */
+    public void forgetLeader() {
+        raft.forgetLeader();
+    }
+
     public long lastTerm() {
         return raft.lastTerm();
     }

@@ -129,7 +129,11 @@ public final class OriginCheck {
             return false; // a later handshake has overtaken this one
         }
         reports.put(memberId, report);
-        change(OriginRules.beside(standing, report));
+        ClusterOrigin origin = OriginRules.beside(standing, report);
+        if (!origin.matches(standing.nextOrigin())) {
+            log.forgetLeader();
+        }
+        change(origin);
         Relation relation = relationTo(memberId);
         if (!relation.isAdmitted()) {
             refuse(memberId, nowNs);
