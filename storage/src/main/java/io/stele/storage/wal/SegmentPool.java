@@ -40,6 +40,9 @@ final class SegmentPool implements AutoCloseable {
     /** Whether the last attempt to prepare a segment failed for lack of space. */
     private volatile boolean isOutOfSpace;
 
+    /** Whether the file system has refused a segment despite enough free bytes, and none was prepared since. */
+    private volatile boolean isRefused;
+
     private long nextGeneration;
 
     SegmentPool(FileStore store, WalContext context, long salt, long nextGeneration) {
@@ -60,8 +63,8 @@ final class SegmentPool implements AutoCloseable {
         return ready.isEmpty() && !isOutOfSpace;
     }
 
-    boolean isOutOfSpace() {
-        return isOutOfSpace;
+    boolean isRefused() {
+        return isRefused;
     }
 
     /** Returns the next segment, which may be too small for the frame. If none is ready, creates one that fits it. */
@@ -142,11 +145,13 @@ final class SegmentPool implements AutoCloseable {
         }
         try {
             ready.add(make(context.segmentLength()));
+            isRefused = false;
             return 1;
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.NO_SPACE) {
                 throw e;
             }
+            isRefused = true;
             return 0;
         }
     }

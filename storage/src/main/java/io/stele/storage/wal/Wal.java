@@ -168,9 +168,9 @@ public final class Wal implements AutoCloseable {
         return (isAlmostFull || refusingGeneration == active.generation()) && pool.isPreparing();
     }
 
-    /** Any thread: whether the next segment could not be created, for lack of bytes, inodes or disk quota. */
-    public boolean isOutOfSpace() {
-        return pool.isOutOfSpace();
+    /** Any thread: whether the next segment cannot be created despite free bytes, for lack of inodes or quota. */
+    public boolean isSegmentRefused() {
+        return pool.isRefused();
     }
 
     /**

@@ -49,7 +49,7 @@ public final class SpaceAgent implements Agent {
             node.wake();
         }
         workCount += wal.doWork();
-        space.walOutOfSpace(wal.isOutOfSpace());
+        space.segmentRefused(wal.isSegmentRefused());
         if (space.measure() || workCount > 0) {
             node.wake();
         }

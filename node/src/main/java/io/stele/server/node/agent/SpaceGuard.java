@@ -24,7 +24,7 @@ public final class SpaceGuard {
     private final SpaceListener listener;
     private final Reclaimable reclaimable;
     private volatile boolean exhausted;
-    private volatile boolean isWalOutOfSpace;
+    private volatile boolean isSegmentRefused;
     private volatile boolean isNearReserve;
     private volatile long freeBytes;
     private volatile long indexBytes;
@@ -60,12 +60,12 @@ public final class SpaceGuard {
     }
 
     /** A volume can report free bytes and still refuse a WAL segment. */
-    void walOutOfSpace(boolean value) {
-        isWalOutOfSpace = value;
+    void segmentRefused(boolean value) {
+        isSegmentRefused = value;
     }
 
     public boolean isExhausted() {
-        return exhausted || isWalOutOfSpace || files.isDropped();
+        return exhausted || isSegmentRefused || files.isDropped();
     }
 
     /** Whether the disk is full, or within another reserve of that. */
