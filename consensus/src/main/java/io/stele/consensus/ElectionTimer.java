@@ -15,7 +15,8 @@ import org.agrona.collections.LongArrayList;
  * elects as quickly as any other.
  */
 final class ElectionTimer {
-    private static final int DOUBLINGS_MAX = 4;
+    /** By default, the longest wait on fast disks is then etcd's usual one of 1 to 2 s. */
+    private static final int DOUBLINGS_MAX = 2;
 
     /** In configured timeouts. A disk or a network that hung says nothing about the next election. */
     private static final long PACE_MAX = 32;
@@ -80,6 +81,11 @@ final class ElectionTimer {
     /** The leader's process appears to have exited, so a single missed heartbeat starts an election. */
     void onLeaderStopped() {
         wait = Wait.STOPPED_LEADER;
+    }
+
+    /** A later term has ended the election that this member waited for. */
+    void onLaterTerm() {
+        restart(Wait.LEADER);
     }
 
     void onPreVote() {

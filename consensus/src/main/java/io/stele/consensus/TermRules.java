@@ -55,6 +55,7 @@ final class TermRules {
                 type == MessageType.PRE_VOTE || (type == MessageType.PRE_VOTE_REPLY && !message.refused());
         if (!ofFutureTerm) {
             raft.becomeFollower(message.term(), message.isFromLeader() ? message.from() : 0);
+            timer.onLaterTerm();
         }
         return true;
     }
