@@ -29,6 +29,9 @@ final class Recovery {
     /** Generous: without repairs, an election takes less than two election timeouts. */
     private static final int ELECTIONS_UNTIL_LED = 10;
 
+    /** The longest pace of an election, in election timeouts. */
+    private static final long PACE_TIMEOUTS_MAX = 32;
+
     private static final long LED_NS = 2 * SECOND_NS;
 
     /** All leases that are not renewed have expired by then. {@code LeaseCheck} has the exact bound. */
@@ -59,7 +62,7 @@ final class Recovery {
             settle();
             core = core();
         }
-        serve(core);
+        serve(core, pendingElectionNs());
         List<SimMember> all = new ArrayList<>(world.members);
         all.removeIf(member -> member.isGone);
         if (all.size() > core.size()) {
@@ -149,11 +152,26 @@ final class Recovery {
         return core;
     }
 
+    /**
+     * A member that voted during the faults still waits at the pace that it measured then: for two paces, doubled twice
+     * at most. A save takes up to four syncs.
+     */
+    private long pendingElectionNs() {
+        Environment past = world.options.environment;
+        long paceNsMax = PACE_TIMEOUTS_MAX * world.options.electionMs * MS_NS;
+        boolean hadSlowSyncs = world.members.stream().anyMatch(member -> member.delay.hasDelayedSyncs());
+        return 8 * (hadSlowSyncs ? paceNsMax : Math.min(paceNsMax, 4 * past.syncNs() + past.roundTripNs()));
+    }
+
     private void serve(List<SimMember> members) {
+        serve(members, 0);
+    }
+
+    private void serve(List<SimMember> members, long pendingElectionNs) {
         long withinNs = TIMEOUT_NS + (long) ELECTIONS * world.options.electionMs * MS_NS;
         if (world.options.rotMax == 0) {
             long ledNs = LED_NS + (long) ELECTIONS_UNTIL_LED * world.options.electionMs * MS_NS;
-            world.runUntil("a leader that commits", ledNs, () -> isLed(members));
+            world.runUntil("a leader that commits", pendingElectionNs + ledNs, () -> isLed(members));
         }
         // An election may be under way, and a paused leader keeps its role until it learns of that.
         long decidedNs = world.time.nanoTime() + 2L * world.options.electionMs * MS_NS;
