@@ -185,6 +185,7 @@ class ArchitectureTest {
     @Test
     void shouldChangeEachPartOfTheSuperblockFromOneClassAfterStartUp() {
         onlyCalledBy("(save|request|publish)HardState|abstainThrough|raiseVoteFloor|clearVoteFloor", "ReplicatedLog");
+        onlyCalledBy("stageCommit", "DurableCommit");
         onlyCalledBy("fence|unfence", "StateIntegrity");
         onlyCalledBy("(raise|stage)FeatureLevel", "MemberLevel");
         onlyCalledBy("(save|stage)Origin", "OriginCheck");

@@ -284,9 +284,6 @@ final class PeerTraffic implements PeerHandler {
 
     /** A removed member campaigns until it learns that its removal is committed. The rejection carries that index. */
     private void notifyRemovedMember(Message campaign, long nowNs) {
-        if (state.durableMemberChanges() != state.machine().members().changeCount()) {
-            return; // after a power cut this member would need its vote again
-        }
         long commit = Math.min(raft.commitIndex(), campaign.logIndex());
         long commitTerm = log.termAt(commit);
         if (commitTerm >= 0) {
