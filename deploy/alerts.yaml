@@ -100,7 +100,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses a member whose data belongs to another cluster of the same name."
+          summary: "{{ $labels.instance }} has met a member of another cluster of the same name, or was declared lost."
           runbook_url: "file:///opt/stele/docs/runbook.md#steleoriginmismatch"
 
       - alert: SteleDivergedStateKept
