@@ -120,12 +120,12 @@ final class AlarmTest {
         Member member = cluster.follower();
         member.restart();
         cluster.untilReady(member);
-        member.disk.quota(member.disk.usedBytes() + 512 * 1024);
+        member.host.fillDisk(512 * 1024);
         cluster.until("nearly full", member.node::isOutOfSpace);
         assertTrue(errors(member).startsWith("NOSPACE: the disk of this member"), errors(member));
         cluster.rounds(1000);
         assertEquals("ok", cluster.leader().putNow("a", "1"));
-        member.disk.quota(Long.MAX_VALUE);
+        member.host.freeDisk();
         cluster.until("space is available", () -> !member.node.isOutOfSpace());
         assertEquals("", errors(member));
     }
@@ -141,7 +141,7 @@ final class AlarmTest {
         for (int i = 0; i < 50; i++) {
             assertEquals("ok", member.putNow("key" + i, value));
         }
-        member.disk.quota(member.disk.usedBytes() + ((isSnapshot ? 9 : 12) << 20)); // a snapshot holds only 2 MB
+        member.host.fillDisk((isSnapshot ? 9 : 12) << 20); // a snapshot holds only 2 MB
         RequestCodec codec = new RequestCodec();
         int length = isSnapshot ? codec.snapshot().withId(1) : codec.encode(Request.range("key", "kez"), 1);
         member.connect().send(codec.buffer(), 0, length);

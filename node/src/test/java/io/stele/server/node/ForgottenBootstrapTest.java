@@ -115,7 +115,7 @@ final class ForgottenBootstrapTest {
 
     /** If {@code isRemembered}, the late member takes part on another disk, and then gets its own back. */
     private ClusterOrigin bootstrapAgain(Member late, long firstTerm, boolean isRemembered) {
-        var own = late.disk.copy();
+        var own = late.host.image();
         List<Member> founders = isRemembered ? cluster.members : cluster.others(late);
         startEmpty(founders, firstTerm);
         for (int i = 0; i < KEY_COUNT; i++) {
@@ -123,15 +123,14 @@ final class ForgottenBootstrapTest {
         }
         cluster.rounds(500);
         founders.forEach(Member::kill);
-        late.disk.names().forEach(late.disk::lose);
-        own.names().forEach(name -> late.disk.replace(name, own.bytes(name)));
+        late.host.restore(own);
         cluster.others(late).forEach(Member::start); // a new leader probes from the end of its log
         return origin(cluster.leader());
     }
 
     private static void startEmpty(List<Member> members, long firstTerm) {
         for (Member member : members) {
-            member.disk.names().forEach(member.disk::lose);
+            member.host.emptyDisk();
             member.start();
             member.kill();
             try (FileStore files = member.disk.mount();

@@ -118,7 +118,7 @@ class IndexClusterTest {
         member.restart();
         assertEquals("ok", cluster.leader().sendNow(IndexRequests.create("pods", "p/")));
         fill(member);
-        member.disk.quota(member.disk.usedBytes() + 2560 * 1024);
+        member.host.fillDisk(2560 * 1024);
         cluster.until("the disk is full, because the index raises the reserve", member.node::isOutOfSpace);
         assertEquals(ApiError.NO_SPACE.text(), member.putNow("p/more", value(0)));
         assertEquals("ok", member.sendNow(AuthRequests.of(Request.delete("p/7"))));

@@ -160,7 +160,7 @@ final class MembershipTest {
         assertEquals("ok", cluster.leader().putNow("a", "1"));
         Member lost = cluster.follower();
         lost.node.superblock().saveStateLost(true);
-        lost.disk.quota(lost.disk.usedBytes()); // no space for a snapshot
+        lost.host.fillDisk(0); // no space for a snapshot
         lost.killAndStart();
         Member leader = cluster.leader();
         assertNotSame(lost, leader);

@@ -8,11 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster.Member;
+import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.codec.MemberOperation;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,7 @@ final class OldImageTest {
     void shouldElectNoMemberThatLacksEntriesARestoredMemberHadAcknowledged() {
         electNoShorterLog(restored -> {
             restored.kill();
-            Map<String, byte[]> image = copy(restored);
+            SimDisk image = restored.host.image();
             restored.start();
             cluster.untilReady(restored);
             cluster.rounds(200);
@@ -40,27 +39,27 @@ final class OldImageTest {
     void shouldDetectAnImageTakenWhileTheMemberRan() {
         electNoShorterLog(restored -> {
             cluster.rounds(200);
-            Map<String, byte[]> image = copy(restored);
+            SimDisk image = restored.host.image();
             cluster.rounds(62_000);
             return image;
         });
     }
 
-    private void electNoShorterLog(Function<Member, Map<String, byte[]>> imaging) {
+    private void electNoShorterLog(Function<Member, SimDisk> imaging) {
         cluster = new SimCluster(3);
         Member leader = cluster.leader();
         assertEquals("ok", leader.putNow("a", "1"));
         List<Member> followers = cluster.others(leader);
         Member restored = followers.get(0);
         Member behind = followers.get(1);
-        Map<String, byte[]> image = imaging.apply(restored);
+        SimDisk image = imaging.apply(restored);
         behind.kill();
         for (int i = 0; i < 10; i++) {
             assertEquals("ok", leader.putNow("b" + i, "" + i));
         }
         leader.kill();
         restored.kill();
-        restore(restored, image);
+        restored.host.restore(image);
         for (int i = 0; i < 5; i++) {
             restored.failStart();
             restored.start();
@@ -90,14 +89,14 @@ final class OldImageTest {
         Member leader = cluster.leader();
         Member restored = cluster.follower();
         restored.kill();
-        Map<String, byte[]> image = copy(restored);
+        SimDisk image = restored.host.image();
         restored.start();
         for (int i = 0; i < 20; i++) {
             assertEquals("ok", leader.putNow("b" + i, "" + i));
         }
         cluster.rounds(200);
         restored.kill();
-        restore(restored, image);
+        restored.host.restore(image);
         restored.start();
         cluster.until(
                 "whole",
@@ -116,7 +115,7 @@ final class OldImageTest {
         Member initialMember = cluster.leader();
         long clusterId = initialMember.node.identity().clusterId();
         initialMember.kill();
-        restore(initialMember, Map.of());
+        initialMember.host.emptyDisk();
         initialMember.start();
         assertNotEquals(clusterId, initialMember.node.identity().clusterId());
     }
@@ -144,13 +143,13 @@ final class OldImageTest {
         Member restored = cluster.follower();
         assertEquals("ok", leader.putNow("a", "1"));
         cluster.rounds(300);
-        Map<String, byte[]> image = copy(restored);
+        SimDisk image = restored.host.image();
         for (int i = 0; i < 10; i++) {
             assertEquals("ok", leader.putNow("b" + i, "" + i));
         }
         cluster.rounds(200);
         restored.kill();
-        restore(restored, image);
+        restored.host.restore(image);
         restored.start();
         cluster.untilCaughtUp(restored, leader);
         assertEquals("9", restored.getNow("b9", true));
@@ -164,7 +163,7 @@ final class OldImageTest {
         }
         leader.kill();
         emptied.kill();
-        restore(emptied, Map.of());
+        emptied.host.emptyDisk();
         for (int i = 0; i < 5; i++) {
             emptied.start();
             cluster.rounds(50);
@@ -229,7 +228,7 @@ final class OldImageTest {
         assertEquals(0, emptied.node.raft().term());
         cluster.members.get(1).kill();
         emptied.kill();
-        restore(emptied, Map.of());
+        emptied.host.emptyDisk();
         cluster.members.get(1).start();
         emptied.start();
         cluster.until("rollback detected", () -> emptied.node.raft().hasVoteFloor());
@@ -251,22 +250,5 @@ final class OldImageTest {
             cluster.untilReady(member);
             assertFalse(member.node.raft().hasVoteFloor());
         }
-    }
-
-    private static Map<String, byte[]> copy(Member member) {
-        Map<String, byte[]> image = new TreeMap<>();
-        for (String name : member.disk.names()) {
-            image.put(name, member.disk.bytes(name).clone());
-        }
-        return image;
-    }
-
-    private static void restore(Member member, Map<String, byte[]> image) {
-        for (String name : member.disk.names()) {
-            if (!image.containsKey(name)) {
-                member.disk.lose(name);
-            }
-        }
-        image.forEach((name, bytes) -> member.disk.replace(name, bytes.clone()));
     }
 }

@@ -59,7 +59,7 @@ class SnapshotSpaceTest {
     void shouldWaitForSpaceWhenASnapshotDoesNotFit() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
-            late.disk.quota(late.disk.usedBytes() + 4 * MEBIBYTE);
+            late.host.fillDisk(4 * MEBIBYTE);
             late.start();
             countFiles(late);
             cluster.until("a snapshot was attempted", () -> filesBegun > 0 && !receives(late));
@@ -71,9 +71,9 @@ class SnapshotSpaceTest {
             assertEquals("1", late.getNow("old", true));
             assertEquals("ok", cluster.leader().putNow("new", "1"));
 
-            late.disk.quota(late.disk.usedBytes() + 5 * MEBIBYTE);
+            late.host.fillDisk(5 * MEBIBYTE);
             cluster.until("retried with more free space", () -> filesBegun == tries + 1 && !receives(late));
-            late.disk.quota(Long.MAX_VALUE);
+            late.host.freeDisk();
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
             assertEquals("1", late.getNow("new", false));
         }
@@ -83,11 +83,11 @@ class SnapshotSpaceTest {
     void shouldWaitWhenNotEvenTheFirstFileFits() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
-            late.disk.quota(late.disk.usedBytes() + MEBIBYTE / 2);
+            late.host.fillDisk(MEBIBYTE / 2);
             late.start();
             cluster.rounds(2_000);
             assertTrue(!receives(late));
-            late.disk.quota(Long.MAX_VALUE);
+            late.host.freeDisk();
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
         }
     }
@@ -97,11 +97,11 @@ class SnapshotSpaceTest {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.reserveBytes = 4 * MEBIBYTE;
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
-            late.disk.quota(late.disk.usedBytes() + 7 * MEBIBYTE);
+            late.host.fillDisk(7 * MEBIBYTE);
             late.start();
             countFiles(late);
             cluster.until("a snapshot was attempted", () -> filesBegun == 1 && !receives(late));
-            late.disk.quota(Long.MAX_VALUE);
+            late.host.freeDisk();
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
         }
     }
@@ -116,14 +116,14 @@ class SnapshotSpaceTest {
             SimCluster.Member lost = cluster.follower();
             lost.node.superblock().saveStateLost(true);
             lost.kill();
-            lost.disk.quota(lost.disk.usedBytes() + MEBIBYTE + MEBIBYTE / 4);
+            lost.host.fillDisk(MEBIBYTE + MEBIBYTE / 4);
             lost.start();
             for (int i = 0; i < 100; i++) {
                 assertEquals("ok", cluster.leader().putNow("k" + i, "x".repeat(50_000)));
             }
             cluster.rounds(2_000);
             assertTrue(lost.node.isFenced());
-            lost.disk.quota(Long.MAX_VALUE);
+            lost.host.freeDisk();
             cluster.until("healed", () -> !lost.node.isFenced() && isCaughtUp(cluster, lost));
             assertEquals("1", lost.getNow("old", false));
         }
@@ -182,7 +182,7 @@ class SnapshotSpaceTest {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             SimCluster.Member leader = withReserve(cluster, 2 * MEBIBYTE);
             line.begin(cluster, leader.idOf(late.name), 100);
-            leader.disk.quota(leader.disk.usedBytes() + 6 * MEBIBYTE);
+            leader.host.fillDisk(6 * MEBIBYTE);
             late.start();
             cluster.until("the transfer begins", () -> receives(late));
             for (int i = 0; !leader.node.isOutOfSpace(); i++) {
@@ -193,7 +193,7 @@ class SnapshotSpaceTest {
             assertEquals("ok", leader.putNow("new", "1"));
             assertEquals("none", late.getNow("new", true));
 
-            leader.disk.quota(Long.MAX_VALUE);
+            leader.host.freeDisk();
             line.begin(cluster, late.id(), 10_000);
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
         }
@@ -205,7 +205,7 @@ class SnapshotSpaceTest {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             SimCluster.Member leader = withReserve(cluster, 8 * MEBIBYTE);
-            leader.disk.quota(leader.disk.usedBytes() + MEBIBYTE);
+            leader.host.fillDisk(MEBIBYTE);
             cluster.until("full", leader.node::isOutOfSpace);
             late.start();
             cluster.until("caught up", () -> isCaughtUp(cluster, late));

@@ -50,7 +50,7 @@ final class ClusterOriginTest {
         long clusterId = survivor.node.identity().clusterId();
         cluster.members.forEach(Member::kill);
         for (Member emptied : cluster.others(survivor)) {
-            emptied.disk.names().forEach(emptied.disk::lose);
+            emptied.host.emptyDisk();
             emptied.featureLevel = NEW;
             emptied.start();
         }
@@ -79,15 +79,15 @@ final class ClusterOriginTest {
         Member remounted = cluster.members.get(0);
         Member empty = cluster.members.get(1);
         cluster.members.forEach(Member::kill);
-        SimDisk real = remounted.disk.copy();
+        SimDisk real = remounted.host.image();
         for (Member member : List.of(remounted, empty)) {
-            replaceDisk(member, new SimDisk());
+            member.host.restore(new SimDisk());
             member.featureLevel = NEW;
             member.start();
         }
         assertEquals("ok", cluster.leader().putNow("new", "v"));
         remounted.kill();
-        replaceDisk(remounted, real);
+        remounted.host.restore(real);
         remounted.featureLevel = level;
         remounted.start();
         cluster.rounds(5000);
@@ -103,9 +103,9 @@ final class ClusterOriginTest {
         List<Member> unmounted = cluster.others(survivor);
         cluster.members.forEach(Member::stop);
         List<SimDisk> disks =
-                unmounted.stream().map(member -> member.disk.copy()).toList();
+                unmounted.stream().map(member -> member.host.image()).toList();
         for (Member member : unmounted) {
-            member.disk.names().forEach(member.disk::lose);
+            member.host.emptyDisk();
             member.featureLevel = NEW;
             member.start();
         }
@@ -257,7 +257,7 @@ final class ClusterOriginTest {
         cluster.expectsFences = true;
         Member late = cluster.members.get(0);
         cluster.members.forEach(Member::kill);
-        cluster.members.forEach(member -> replaceDisk(member, new SimDisk()));
+        cluster.members.forEach(member -> member.host.restore(new SimDisk()));
         late.start();
         cluster.rounds(100);
         late.stop();
@@ -309,7 +309,7 @@ final class ClusterOriginTest {
         Member survivor = cluster.leader();
         List<Member> reverted = cluster.others(survivor);
         List<SimDisk> images =
-                reverted.stream().map(member -> member.disk.copy()).toList();
+                reverted.stream().map(member -> member.host.image()).toList();
         assertEquals("ok", survivor.putNow("lost", "v"));
         cluster.members.forEach(Member::stop);
         startOn(reverted, images);
@@ -327,11 +327,6 @@ final class ClusterOriginTest {
         }
     }
 
-    private static void replaceDisk(Member member, SimDisk image) {
-        member.disk.names().forEach(member.disk::lose);
-        image.names().forEach(name -> member.disk.replace(name, image.bytes(name)));
-    }
-
     private void start(Consumer<Member> setUp) {
         cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, setUp);
         assertEquals("ok", cluster.leader().putNow("old", "v"));
@@ -340,7 +335,7 @@ final class ClusterOriginTest {
 
     private static void startOn(List<Member> members, List<SimDisk> images) {
         for (int i = 0; i < images.size(); i++) {
-            replaceDisk(members.get(i), images.get(i));
+            members.get(i).host.restore(images.get(i));
             members.get(i).start();
         }
     }

@@ -73,7 +73,7 @@ class NewerFormatTest {
     }
 
     private static void assertRefused(Member member, int supported) {
-        SimDisk before = member.disk.copy();
+        SimDisk before = member.host.image();
         String message =
                 assertThrows(UnsupportedVersionException.class, member::start).getMessage();
         assertTrue(message.contains("is " + NEWER + ", but this release supports at most " + supported), message);

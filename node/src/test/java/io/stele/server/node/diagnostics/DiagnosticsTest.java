@@ -205,7 +205,7 @@ final class DiagnosticsTest {
     void shouldNotBlameTheNetworkForAnotherOrigin() {
         cluster.members.forEach(Member::kill);
         for (Member emptied : List.of(follower, third)) {
-            emptied.disk.names().forEach(emptied.disk::lose);
+            emptied.host.emptyDisk();
             emptied.start();
         }
         assertEquals("ok", cluster.leader().putNow("k", "v"));

@@ -154,7 +154,7 @@ final class CorruptionCheckTest {
         Member odd = others.get(0);
         Member empty = others.get(1);
         empty.kill();
-        List.copyOf(empty.disk.names()).forEach(empty.disk::lose);
+        empty.host.emptyDisk();
         for (int i = 0; consistent.node.log().firstIndex() == 1; i++) {
             assertTrue(i < 200, "the log begins later");
             assertEquals("ok", consistent.putNow("b", "x".repeat(50_000)));
@@ -191,7 +191,7 @@ final class CorruptionCheckTest {
         Member odd = cluster.follower();
         damage(odd, 1);
         cluster.untilReady(odd);
-        odd.disk.quota(odd.disk.usedBytes()); // no space for a snapshot, so the member stays fenced
+        odd.host.fillDisk(0); // no space for a snapshot, so the member stays fenced
         assertEquals("ok", leader.putNow("k", "2"));
         cluster.until("fenced", odd.node::isFenced);
         Member third = cluster.beside(leader, odd);
