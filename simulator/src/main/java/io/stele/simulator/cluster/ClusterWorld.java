@@ -61,7 +61,7 @@ public final class ClusterWorld {
     final BugSituations situations = new BugSituations(this);
     final BackupCheck backups = new BackupCheck(this);
     final Divergence divergence = new Divergence();
-    private final Testbed testbed;
+    final Testbed testbed;
     private int leaseSlot;
     private long turnCount;
     private long lastCorrelationId;

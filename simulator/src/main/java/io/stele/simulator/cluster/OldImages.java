@@ -44,7 +44,9 @@ final class OldImages {
         this.member = member;
         random = world.prng.stream(Decision.IMAGE, member.number, 0);
         if (world.options.injects(ClusterFault.OLD_IMAGE)) {
-            schedule();
+            // An image that grows old before the first fault should have data.
+            world.scheduler.once(
+                    world.time.nanoTime() + Math.min(world.options.agingNs(), 2 * SECOND_NS), this::schedule);
         }
     }
 

@@ -252,6 +252,7 @@ public final class SimMember {
                 .config(world.config(this, false))
                 .featureLevel(build.supportedLevel())
                 .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
+                .lineageProbe(world.testbed::probe)
                 .clock(world.ports.clock(clock))
                 .backup(backup == null ? null : backup.context())
                 .trace(world.hasOneHistory() ? world.raft.trace(this) : RaftTrace.NONE)
