@@ -193,12 +193,17 @@ final class DurableCommitTest {
         for (int steps = 0; !isRepaired; steps++) {
             begin(3);
             Member member = cluster.follower();
+            member.restart(); // its checkpoint has the user
+            for (int i = 0; i < 5; i++) {
+                assertEquals("ok", member.putNow("a", "1"));
+            }
             SavedCommit before = member.node.superblock().commit();
             assertEquals("ok", member.sendNow(ENABLE_AUTH));
             member.kill();
             plant(member, before); // as in an image of the disk
             member.disk.names().stream().filter(name -> name.startsWith("wal-")).forEach(member.disk::lose);
             member.start();
+            member.lookupNs = TimeUnit.MILLISECONDS.toNanos(2); // so the repair ends before the replay does
             assertTrue(member.node.raft().hasVoteFloor());
             runUntil(() -> member.node.raft().lastIndex() > before.logIndex());
             run(steps);
