@@ -498,7 +498,7 @@
         <field name="requestId" id="3" type="int64" description="Differs for each of its requests to stop"/>
         <field name="joins" id="4" type="uint8" description="1: appends the entry; 0: removes it"/>
     </sbe:message>
-    <sbe:message name="RevisionJumpRequest" id="45" semanticType="INTERNAL" sinceVersion="3" description="From feature level 5: writes may have been lost here. Raises the revision, compacts at it, and ends all simple tokens">
+    <sbe:message name="RevisionJumpRequest" id="45" semanticType="INTERNAL" sinceVersion="4" description="From feature level 5: writes may have been lost here. Raises the revision, compacts at it, and ends all simple tokens">
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="amount" id="2" type="int64" description="Added to the revision; positive"/>
     </sbe:message>
@@ -797,9 +797,9 @@
         <field name="downgradeMinor" id="17" type="uint8" description="Its minor version"/>
         <field name="memberFeatureLevel" id="18" type="uint16" sinceVersion="2" description="Highest feature level of this member; absent: 1"/>
         <field name="clusterFeatureLevel" id="19" type="uint16" sinceVersion="2" description="Feature level of the cluster; absent: 1"/>
-        <field name="durableTerm" id="20" type="int64" sinceVersion="3" description="Term of the last entry on the member's disk. Up to release 0.6.0, the block ends before this field"/>
-        <field name="durableIndex" id="21" type="int64" sinceVersion="3" description="Log index of that entry"/>
-        <field name="fenced" id="22" type="uint8" sinceVersion="3" description="1: the member's state is damaged or has diverged"/>
+        <field name="durableTerm" id="20" type="int64" sinceVersion="4" description="Term of the last entry on the member's disk"/>
+        <field name="durableIndex" id="21" type="int64" sinceVersion="4" description="Log index of that entry"/>
+        <field name="fenced" id="22" type="uint8" sinceVersion="4" description="1: the member's state is damaged or has diverged"/>
         <data name="serverVersion" id="13" type="varText" description="Version of the server"/>
         <data name="storageVersion" id="14" type="varText" description="Version of the data directory's layout"/>
         <data name="errors" id="15" type="varText" description="Alarms and other problems, one line each"/>

@@ -146,7 +146,7 @@ public final class MemberConnection implements AutoCloseable {
                 .correlationId(++correlationId);
         StatusReplyDecoder reply = new StatusReplyDecoder()
                 .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header);
-        Survivor survivor = header.blockLength() > StatusReplyDecoder.fencedEncodingOffset()
+        Survivor survivor = header.version() >= StatusReplyDecoder.durableTermSinceVersion()
                 ? new Survivor(new LogEnd(reply.durableTerm(), reply.durableIndex()), reply.fenced() != 0)
                 : null;
         return new Status(survivor, reply.flags().more());
