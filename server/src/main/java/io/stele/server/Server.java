@@ -434,11 +434,12 @@ public final class Server implements AutoCloseable {
         private static void onSpaceChanged(boolean outOfSpace, long freeBytes) {
             if (outOfSpace) {
                 LOG.warn(
-                        "the disk is nearly full ({} bytes free): rejecting writes that add data; free disk space,"
+                        "the disk is nearly full ({} bytes free): this member avoids leadership, and writes that add"
+                                + " data need a quorum with space; free disk space or inodes,"
                                 + " or delete keys and compact",
                         freeBytes);
             } else {
-                LOG.info("the disk has space again ({} bytes free): accepting writes", freeBytes);
+                LOG.info("the disk has space again ({} bytes free): this member can lead", freeBytes);
             }
         }
 

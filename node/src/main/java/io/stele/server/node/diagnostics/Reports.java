@@ -141,7 +141,7 @@ public final class Reports {
             errors.add("CORRUPT: the members differ, and no majority agrees");
         }
         if (state.isDiskFull()) {
-            errors.add("NOSPACE: the disk of this member is nearly full: writes are refused until it has room");
+            errors.add("NOSPACE: the disk of this member is nearly full: writes are refused unless a quorum has room");
         }
         if (state.lostReason() != null) {
             errors.add("stele: " + state.lostReason());
