@@ -215,14 +215,10 @@ final class ClusterOptions {
         }
         // Corruption needs a fixed membership, so that the simulator knows which copies are intact.
         boolean rots = prng.stream(Decision.OPTIONS, 18, 0).nextBoolean() && prng.seed() >= ROT_SEEDS_FROM;
-        rotMax = rots && membershipChangeIntervalNs == 0 ? (memberCount - 1) / 2 : 0;
-        weigh(ClusterFault.ROT, rotMax > 0);
-        boolean losesDisks = prng.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && prng.seed() >= LOST_DISK_SEEDS_FROM;
-        weigh(ClusterFault.LOST_DISK, rotMax > 0 && losesDisks);
-        boolean hasSlowDisks =
-                prng.stream(Decision.OPTIONS, 40, 0).nextBoolean() && prng.seed() >= SLOW_DISK_SEEDS_FROM;
-        weigh(ClusterFault.SLOW_DISK, hasSlowDisks);
-        faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
+        // Corruption often uses up the minority that may be damaged, so some seeds have old images alone.
+        boolean hasOnlyImages = !rots && unfitChoice(5, 3) == 1;
+        rotMax = (rots || hasOnlyImages) && membershipChangeIntervalNs == 0 ? (memberCount - 1) / 2 : 0;
+        weighLaterFaults(rots);
         hasLevels = prng.seed() >= LEVEL_SEEDS_FROM;
         SplittableRandom levels = prng.stream(Decision.OPTIONS, 22, 0);
         rolloutNs = hasLevels && levels.nextBoolean() ? chaosNs / Prng.logUniform(levels, 10, 100) : 0;
@@ -234,7 +230,17 @@ final class ClusterOptions {
         }
         backup = BackupOptions.draw(prng, chaosNs);
         environment = Environment.draw(prng, memberCount);
-        weigh(ClusterFault.OLD_IMAGE, rotMax > 0 && unfitChoice(0, 4) > 0);
+    }
+
+    private void weighLaterFaults(boolean rots) {
+        weigh(ClusterFault.ROT, rotMax > 0 && rots);
+        boolean losesDisks = prng.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && prng.seed() >= LOST_DISK_SEEDS_FROM;
+        weigh(ClusterFault.LOST_DISK, injects(ClusterFault.ROT) && losesDisks);
+        boolean hasSlowDisks =
+                prng.stream(Decision.OPTIONS, 40, 0).nextBoolean() && prng.seed() >= SLOW_DISK_SEEDS_FROM;
+        weigh(ClusterFault.SLOW_DISK, hasSlowDisks);
+        faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
+        weigh(ClusterFault.OLD_IMAGE, rotMax > 0 && (!rots || unfitChoice(0, 4) > 0));
         weigh(ClusterFault.FAILED_STARTS, unfitChoice(1, 3) > 0);
         weigh(ClusterFault.FULL_DISK_LEADER, unfitChoice(2, 2) > 0);
     }
@@ -268,7 +274,9 @@ final class ClusterOptions {
     long agingNs() {
         boolean isLight =
                 rolloutNs == 0 && authChangeNs == 0 && thinkNs > 30 * MS_NS && workload.valueLengthMax <= 1000;
-        return injects(ClusterFault.OLD_IMAGE) && isLight ? OldImages.SERVICE_NS + 5 * SECOND_NS : 0;
+        return injects(ClusterFault.OLD_IMAGE) && !injects(ClusterFault.ROT) && isLight
+                ? OldImages.SERVICE_NS + 5 * SECOND_NS
+                : 0;
     }
 
     boolean fillsDisks() {
@@ -350,7 +358,8 @@ final class ClusterOptions {
                 + calmNs / MS_NS + " ms for " + faultDurationNs / MS_NS + " ms, down for "
                 + downNs / MS_NS + " ms, log kept " + walRetainedBytes + " B, " + networkFaults
                 + (watches == null ? "" : ", " + watches) + (leases == null ? "" : ", " + leases)
-                + (once == null ? "" : ", " + once) + (rotMax == 0 ? "" : ", rot")
+                + (once == null ? "" : ", " + once) + (injects(ClusterFault.ROT) ? ", rot" : "")
+                + (injects(ClusterFault.OLD_IMAGE) ? ", old images" : "")
                 + (longTurnOneIn == 0 ? "" : ", one duty cycle in " + longTurnOneIn + " is slow")
                 + (hostsReportUnreachable ? ", hosts report unreachable ports" : "")
                 + (rolloutNs > 0 ? ", rolling upgrade from level " + oldLevel() : "")

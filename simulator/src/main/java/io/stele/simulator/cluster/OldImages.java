@@ -95,6 +95,7 @@ final class OldImages {
             if (old.size() == IMAGES_MAX) {
                 old.remove(random.nextInt(IMAGES_MAX));
             }
+            world.log(member + ": its image is old, after " + servedNs / MS_NS + " ms of service");
             old.add(new Image(recent, incarnation, reason));
             recent = null;
         }

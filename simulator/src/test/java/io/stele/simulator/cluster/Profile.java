@@ -112,6 +112,7 @@ public enum Profile {
 
     private static boolean restoresImages(ClusterOptions options) {
         return options.injects(ClusterFault.OLD_IMAGE)
+                && !options.injects(ClusterFault.ROT)
                 && options.injects(ClusterFault.FAILED_STARTS)
                 && options.memberCount == 3
                 && isQuick(options);
