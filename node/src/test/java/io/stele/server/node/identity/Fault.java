@@ -1,0 +1,19 @@
+package io.stele.server.node.identity;
+
+/** The kinds of steps that a scenario limits. */
+enum Fault {
+    /** A restart, with or without a checkpoint. One that no handshake follows is a failed start. */
+    CRASH,
+    CUT_WAL,
+    EMPTY_DISK,
+    /** Two disks are emptied at once. */
+    BOOTSTRAP_AGAIN,
+    /** Taking an image, and returning to it, each count. */
+    IMAGE,
+    /** A message overtakes a handshake, or arrives from an earlier history. */
+    LATE_MESSAGE,
+    /** A copy of a member runs at another address. */
+    COPY,
+    /** {@code stele recover} or {@code stele restore}. */
+    RECOVERY
+}

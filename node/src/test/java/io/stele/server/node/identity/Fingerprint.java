@@ -1,0 +1,117 @@
+package io.stele.server.node.identity;
+
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.WalSalvage;
+
+/**
+ * A 64-bit hash that is equal for states with the same future: those that differ only in the members' names, or in what
+ * no remaining step can read.
+ *
+ * @param mayFail whether faults can still follow
+ */
+record Fingerprint(World world, boolean mayFail) {
+    private static final int[][] ORDERS = {{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
+
+    long value() {
+        long shared = mix(mix(world.legacy << 8 | world.writeCount, world.hasLostDisk), mayFail);
+        for (World.Election election : world.elections) {
+            shared += mix(election.history(), election.term());
+        }
+        long[] own = new long[World.SIZE];
+        long[][] about = new long[World.SIZE][World.SIZE];
+        for (Host host : world.hosts) {
+            boolean withIncarnation = incarnationMatters(host);
+            own[host.id] = mix(member(host, withIncarnation), withIncarnation ? incarnation(host) : 0);
+            for (Host peer : world.hosts) {
+                long ofImage = mayFail && peer.image != null ? memory(peer.image, host, true) : 0;
+                about[peer.id][host.id] = mix(memory(peer.disk, host, withIncarnation), ofImage);
+            }
+        }
+        long sum = 0;
+        for (int[] order : ORDERS) {
+            long hash = shared;
+            for (int id : order) {
+                hash = mix(mix(mix(hash + own[id], about[id][order[0]]), about[id][order[1]]), about[id][order[2]]);
+            }
+            sum += hash;
+        }
+        return sum;
+    }
+
+    /** Otherwise the handshake, with which each step begins, succeeds whatever the numbers are. */
+    private boolean incarnationMatters(Host host) {
+        boolean matters =
+                mayLoseDisk() || host.forgot != 0 || host.isOlderRelease || host.disk.floorIndex == WalSalvage.UNKNOWN;
+        for (Host peer : world.hosts) {
+            boolean isOfThisProcess = (peer.disk.rememberedProcesses & 1 << host.id) != 0;
+            matters |= host.incarnation().compare(peer.disk.remembered[host.id], isOfThisProcess)
+                    == Incarnation.Finding.DISK_ROLLED_BACK;
+        }
+        return matters;
+    }
+
+    private boolean mayLoseDisk() {
+        return mayFail && world.scenario.losesDisks();
+    }
+
+    private long member(Host host, boolean withIncarnation) {
+        long hash = mix(mix(mix(disk(host.disk), host.commit), host.leads), host.isOlderRelease);
+        boolean mayLiftFloor = mayFail || withIncarnation || host.disk.hasFloor();
+        for (World.Commit commit : world.commits) {
+            hash += mix(
+                    mix(mix(entry(commit.entry()), commit.term()), commit.history()),
+                    mayLiftFloor && (commit.quorum() & 1 << host.id) != 0);
+        }
+        for (World.Election election : world.elections) {
+            boolean matters = mayFail && election.leader() == host.id && world.scenario.has(Fault.LATE_MESSAGE);
+            hash += matters ? mix(election.history(), election.term()) : 0;
+        }
+        if (mayFail && host.formerOrigin != null) {
+            hash = mix(hash, origin(host.formerOrigin));
+        }
+        if (mayFail && host.image != null) {
+            hash = mix(mix(mix(hash, disk(host.image)), host.image.incarnation), host.image.period);
+            hash = mix(hash, host.image.origin.matches(host.origin()));
+        }
+        return mix(hash, mayLoseDisk() ? host.tookPartIn : 0);
+    }
+
+    private static long incarnation(Host host) {
+        long hash = mix(mix(host.disk.incarnation, host.usedIncarnation), host.periodCount << 8 | host.disk.period);
+        hash = mix(mix(mix(hash, host.isRiseDue), host.isAcknowledged), host.hasPeriod);
+        return mix(mix(hash, host.forgot), host.isUnwitnessed);
+    }
+
+    private long disk(Disk disk) {
+        long hash = mix(mix(mix(origin(disk.origin), disk.term), disk.floorIndex), disk.floorTerm);
+        hash = mix(
+                mix(hash, disk.origin.isProvisional() || mayFail ? disk.firstIndex : 0), mayFail ? disk.checkpoint : 0);
+        for (Disk.Logged entry : disk.log) {
+            hash = mix(hash, entry(entry));
+        }
+        return mix(mix(hash, disk.isAlone()), disk.isLost());
+    }
+
+    private static long memory(Disk disk, Host about, boolean withIncarnation) {
+        long hash = mix(disk.remembered[about.id], disk.rememberedPeriod[about.id]);
+        return mix(withIncarnation ? mix(hash, disk.rememberedProcesses >> about.id & 1) : 0, disk.vote == about.id);
+    }
+
+    private long origin(ClusterOrigin origin) {
+        return mix(world.usedOrigins.indexOf(origin.id()), origin.status().code());
+    }
+
+    private static long entry(Disk.Logged entry) {
+        return mix(mix(entry.term(), entry.index() << 16 | entry.history()), entry.isWrite());
+    }
+
+    private static long mix(long hash, boolean value) {
+        return mix(hash, value ? 1 : 0);
+    }
+
+    private static long mix(long hash, long value) {
+        long mixed = ((hash + 2) * 0x9E3779B97F4A7C15L + value) * 0xBF58476D1CE4E5B9L;
+        mixed = (mixed ^ mixed >>> 31) * 0x94D049BB133111EBL;
+        return mixed ^ mixed >>> 29;
+    }
+}

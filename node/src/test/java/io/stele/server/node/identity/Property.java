@@ -1,0 +1,17 @@
+package io.stele.server.node.identity;
+
+/** What the search checks. {@code docs/decisions/safety.md} states each in full. */
+enum Property {
+    ONE_LEADER_PER_TERM,
+    COMMITTED_ENTRIES_STAY,
+    ORIGINS_STAY_APART,
+    FLOOR_HOLDS_UNTIL_REPAIRED,
+    RECOVERY_KEEPS_WHAT_SURVIVED,
+    ONLY_LOST_MEMBERS_STOP,
+    TERMS_RISE_ON_DISK;
+
+    /** Whether the property depends on the assumptions about failures. */
+    boolean needsAssumptions() {
+        return this != ORIGINS_STAY_APART && this != TERMS_RISE_ON_DISK;
+    }
+}

@@ -1,0 +1,119 @@
+package io.stele.server.node.identity;
+
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
+import io.stele.server.node.lineage.Lineage;
+import io.stele.server.node.lineage.LineageReport;
+import io.stele.server.node.lineage.LineageRule;
+import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.survivor.ContinueRule;
+import io.stele.server.node.survivor.LogEnd;
+import io.stele.server.node.survivor.MemberReport;
+import io.stele.storage.wal.ClusterOrigin.Status;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The operator's commands on model members, with the real rules that they follow. */
+final class Recoveries {
+    private static final List<MemberRecord> MEMBERS = IntStream.range(0, World.SIZE)
+            .mapToObj(id -> new MemberRecord(id + 1L, "", List.of("http://m" + id), List.of()))
+            .toList();
+
+    private final Flaw flaw;
+
+    Recoveries(Flaw flaw) {
+        this.flaw = flaw;
+    }
+
+    void recover(World world, Host one, Host other) {
+        Host chosen = LogEnd.newest(
+                List.of(one, other),
+                host -> flaw == Flaw.RECOVERY_COMPARES_COMMIT_INDEXES ? new LogEnd(0, host.commit) : host.disk.end());
+        requireAllThatSurvived(world, chosen, List.of(one, other));
+        goOnAlone(world, chosen);
+    }
+
+    /** From a backup that has the first entry only. */
+    void restore(World world, Host host) {
+        host.disk.keep(Math.min(1, host.commit));
+        goOnAlone(world, host);
+    }
+
+    private void goOnAlone(World world, Host host) {
+        host.disk.lineage = host.disk.lineage.after(history(host));
+        if (flaw != Flaw.RECOVERY_KEEPS_ORIGIN) {
+            host.disk.origin = world.draw(Status.SETTLED);
+        }
+        host.commit = 0;
+        host.disk.checkpoint = 0;
+        Replication.lead(world, host, host.term() + 1);
+        world.commit(host, host, host.disk.log.size());
+        host.leads = false;
+    }
+
+    /** A member probes the listed address of one that was recovered, restored or declared lost. */
+    void probe(World world, Host self, Host peer) {
+        Lineage lineage = peer.disk.lineage;
+        MemberHistory lostTo =
+                LineageRule.lostTo(history(self), peer.id + 1L, new LineageReport(history(peer), lineage));
+        if (lostTo != null && flaw != Flaw.LOST_MEMBER_SERVES) {
+            self.disk.lineage = self.disk.lineage.withLostTo(lostTo);
+            self.leads = false;
+        }
+        MemberHistory recovery =
+                peer.disk.isLost() ? lineage.lostTo() : lineage.superseded().get(0);
+        boolean wasGivenUp = recovery.origin().matches(self.origin()) && recovery.memberId() != self.id + 1L;
+        world.require(self.disk.isLost() == wasGivenUp, Property.ONLY_LOST_MEMBERS_STOP);
+    }
+
+    /** A copy of the peer's disk was recovered in staging, and the member's probe is misrouted to it. */
+    void probeCopy(World world, Host self, Host peer) {
+        MemberHistory copy = flaw == Flaw.COPY_PASSES_FOR_ITS_ORIGINAL
+                ? history(peer)
+                : history(peer).at(List.of("http://staging"));
+        LineageReport answer = new LineageReport(copy, Lineage.NONE.after(copy));
+        world.require(LineageRule.lostTo(history(self), peer.id + 1L, answer) == null, Property.ONLY_LOST_MEMBERS_STOP);
+    }
+
+    /** {@code stele continue}, which gives up the entries that no member has any more. */
+    void continueFrom(World world, Host chosen) {
+        List<Host> all = List.of(world.hosts);
+        ContinueRule rule = new ContinueRule(
+                Membership.ofVoters(1, 2, 3),
+                all.stream().map(Recoveries::report).toList());
+        if (flaw == Flaw.CONTINUES_FROM_ANY_MEMBER ? rule.awaitsLostWrites() : rule.permits(chosen.id + 1L)) {
+            all.forEach(host -> world.takePart(host, chosen.origin()));
+            requireAllThatSurvived(world, chosen, all);
+            List<World.Commit> own = world.commitsOf(chosen);
+            world.commits = world.commits.stream()
+                    .filter(commit -> !own.contains(commit) || chosen.disk.holds(commit.entry()))
+                    .toList();
+            for (Host host : all) {
+                host.follow(rule.freeTerm());
+                host.disk.vote = host.id;
+            }
+            Replication.lead(world, chosen, rule.freeTerm());
+            chosen.leads = false;
+            Replication.liftReachedFloor(world, chosen);
+        }
+    }
+
+    private static void requireAllThatSurvived(World world, Host chosen, List<Host> survivors) {
+        for (World.Commit commit : world.commitsOf(chosen)) {
+            boolean hasSurvived =
+                    commit.entry().isWrite() && survivors.stream().anyMatch(host -> host.disk.holds(commit.entry()));
+            world.require(!hasSurvived || chosen.disk.holds(commit.entry()), Property.RECOVERY_KEEPS_WHAT_SURVIVED);
+        }
+    }
+
+    private static MemberReport report(Host host) {
+        LogEnd floor = host.disk.hasFloor() ? new LogEnd(host.disk.floorTerm, host.disk.floorIndex) : LogEnd.EMPTY;
+        return new MemberReport(host.id + 1L, host.term(), host.disk.end(), floor, true, host.leads);
+    }
+
+    private static MemberHistory history(Host host) {
+        return new MemberHistory(
+                1, host.origin(), host.id + 1L, MEMBERS.get(host.id).peerUrls(), MEMBERS, FeatureLevel.CURRENT);
+    }
+}

@@ -1,0 +1,76 @@
+package io.stele.server.node.identity;
+
+import java.util.Set;
+
+/** Where a search begins, and its bounds. The numbers are those of faults, elections and writes after that start. */
+enum Scenario {
+    BOOTSTRAPS(Start.EMPTY, 1, 3, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
+    BOOTSTRAPS_WITH_OLDER_RELEASE(
+            Start.EMPTY_WITH_OLDER_RELEASE, 1, 2, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
+    OLDER_RELEASE_AFTER_A_SPLIT_VOTE(Start.SPLIT_VOTE_WITH_OLDER_RELEASE, 1, 2, 1, Fault.BOOTSTRAP_AGAIN),
+    BOOTSTRAPS_WITH_CUT_WALS(Start.SPLIT_VOTE, 2, 2, 0, Fault.CUT_WAL, Fault.BOOTSTRAP_AGAIN),
+    BOOTSTRAPS_FROM_A_BACKUP(
+            Start.RESTORED, 1, 3, 0, Fault.CRASH, Fault.CUT_WAL, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
+    LATE_MESSAGES(Start.EMPTY, 2, 2, 1, Fault.LATE_MESSAGE, Fault.EMPTY_DISK, Fault.BOOTSTRAP_AGAIN),
+    CUT_WALS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL),
+    LOST_DISKS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.COPY),
+    OLD_IMAGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.IMAGE),
+    RECOVERIES(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.RECOVERY, Fault.COPY),
+    ANY_FAULT(Start.IMAGED, 1, 2, 2, Fault.values()),
+    ANY_TWO_FAULTS(Start.SERVING, 2, 1, 1, Fault.values()),
+    ANY_TWO_FAULTS_IN_A_BOOTSTRAP(Start.EMPTY, 2, 2, 0, Fault.values()),
+    /** No peer notices a lost disk. Writes are lost then, but origins stay apart and each log stays readable. */
+    BROKEN_ASSUMPTIONS(Start.SERVING_WITH_OLDER_RELEASE, 1, 2, 1, Fault.BOOTSTRAP_AGAIN);
+
+    enum Start {
+        EMPTY(false, false),
+        /** One member runs a release without origins. */
+        EMPTY_WITH_OLDER_RELEASE(false, true),
+        /** Term 1 of each bootstrap has no leader, so that its first entry is its own. */
+        SPLIT_VOTE(false, false),
+        SPLIT_VOTE_WITH_OLDER_RELEASE(false, true),
+        /** New disks have the same backup. */
+        RESTORED(false, false),
+        /** All members have met, and have applied the first entry of their leader of term 2. */
+        SERVING(true, false),
+        SERVING_WITH_OLDER_RELEASE(true, true),
+        /** Each member of a serving cluster has an image of a minute ago. */
+        IMAGED(true, false);
+
+        final boolean isServing;
+        final boolean hasOlderRelease;
+
+        Start(boolean isServing, boolean hasOlderRelease) {
+            this.isServing = isServing;
+            this.hasOlderRelease = hasOlderRelease;
+        }
+    }
+
+    final Start start;
+    final int faultCount;
+    final int electionCount;
+    final int writeCount;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+    private final Set<Fault> faults;
+
+    Scenario(Start start, int faultCount, int electionCount, int writeCount, Fault... faults) {
+        this.start = start;
+        this.faultCount = faultCount;
+        this.electionCount = electionCount + (start.isServing ? 1 : 0);
+        this.writeCount = writeCount;
+        this.faults = Set.of(faults);
+    }
+
+    boolean has(Fault fault) {
+        return faults.contains(fault);
+    }
+
+    boolean losesDisks() {
+        return has(Fault.EMPTY_DISK) || has(Fault.BOOTSTRAP_AGAIN) || has(Fault.IMAGE);
+    }
+
+    boolean keepsAssumptions() {
+        return this != BROKEN_ASSUMPTIONS;
+    }
+}

@@ -1,0 +1,305 @@
+package io.stele.server.node.identity;
+
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.ClusterOrigin.Status;
+import io.stele.storage.wal.WalSalvage;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** All that can happen in a scenario. */
+final class Steps {
+    interface Condition {
+        boolean holds(World world, Host a, Host b);
+    }
+
+    interface Effect {
+        void apply(World world, Host a, Host b);
+    }
+
+    record Step(String name, int a, int b, Condition condition, Effect effect) {}
+
+    final List<Step> ordinary = new ArrayList<>();
+    final List<Step> faults = new ArrayList<>();
+    private final Scenario scenario;
+    private final Flaw flaw;
+    private final Handshakes handshakes;
+    private final Replication raft;
+    private final Recoveries recoveries;
+
+    /** {@code flaw} is null for none. */
+    Steps(Scenario scenario, Flaw flaw, PeerAdmission admission) {
+        this.scenario = scenario;
+        this.flaw = flaw;
+        handshakes = new Handshakes(flaw);
+        raft = new Replication(flaw, admission, handshakes);
+        recoveries = new Recoveries(flaw);
+        addOrdinarySteps();
+        addDiskFaults();
+        addNetworkFaults();
+        addRecoveries();
+    }
+
+    World start() {
+        World world = new World(scenario);
+        boolean isMixed = scenario.start.hasOlderRelease;
+        for (int id = 0; id < World.SIZE; id++) {
+            world.hosts[id] = new Host(id, isMixed && id == 0, isMixed);
+            world.hosts[id].disk = newDisk(world, world.hosts[id]);
+        }
+        Arrays.stream(world.hosts).forEach(host -> handshakes.start(world, host));
+        if (scenario.start.isServing) {
+            Host leader = world.hosts[0];
+            meetAll(world);
+            leader.follow(1);
+            campaign(world, leader, world.hosts[1]);
+            leader.disk.origin = OriginRules.afterCommit(leader.origin());
+            while (world.hosts[1].commit == 0 || world.hosts[2].commit == 0) {
+                replicate(world, leader, world.hosts[1]);
+                replicate(world, leader, world.hosts[2]);
+            }
+        }
+        if (scenario.start == Scenario.Start.IMAGED) {
+            Arrays.stream(world.hosts).forEach(Steps::takeImage);
+            meetAll(world);
+        }
+        return world;
+    }
+
+    private void meetAll(World world) {
+        for (Host host : world.hosts) {
+            handshakes.meet(world, host, world.hosts[(host.id + 1) % World.SIZE]);
+        }
+    }
+
+    private static void takeImage(Host host) {
+        host.image = host.disk.copy();
+        host.isRiseDue = true;
+    }
+
+    private void addOrdinarySteps() {
+        add(null, "A meets B", (world, a, b) -> areServing(a, b), handshakes::meet);
+        add(null, "A asks B for its vote", this::mayCampaign, this::campaign);
+        add(null, "A replicates to B", Steps::leads, this::replicate);
+        add(
+                null,
+                "A takes a write",
+                (world, a, b) -> a.leads && world.writeCount < scenario.writeCount,
+                (world, a, b) -> raft.write(world, a));
+    }
+
+    private void addDiskFaults() {
+        Condition always = (world, a, b) -> true;
+        Condition hasEntries = (world, a, b) -> a.lastIndex() >= a.firstIndex() && !a.disk.isAlone();
+        add(Fault.CRASH, "A crashes or fails to start", always, (world, a, b) -> handshakes.start(world, a));
+        add(
+                Fault.CRASH,
+                "A restarts after a checkpoint",
+                always,
+                (world, a, b) -> handshakes.start(world, checkpoint(a)));
+        add(Fault.CUT_WAL, "A loses its last entry", hasEntries, (world, a, b) -> cut(world, a, false));
+        add(Fault.CUT_WAL, "A loses its WAL", hasEntries, (world, a, b) -> cut(world, a, true));
+        add(
+                Fault.CUT_WAL,
+                "A loses its last entry after a checkpoint",
+                hasEntries,
+                (world, a, b) -> cut(world, checkpoint(a), false));
+        add(
+                Fault.CUT_WAL,
+                "A loses its WAL after a checkpoint",
+                hasEntries,
+                (world, a, b) -> cut(world, checkpoint(a), true));
+        add(Fault.EMPTY_DISK, "A gets a new disk", always, (world, a, b) -> replace(world, a, newDisk(world, a)));
+        add(Fault.BOOTSTRAP_AGAIN, "A and B get new disks", (world, a, b) -> a.id < b.id, (world, a, b) -> {
+            replace(world, a, newDisk(world, a));
+            replace(world, b, newDisk(world, b));
+        });
+        add(
+                Fault.IMAGE,
+                "A is imaged, and a minute passes",
+                (world, a, b) -> a.image == null,
+                (world, a, b) -> takeImage(a));
+        add(
+                Fault.IMAGE,
+                "A returns to its image",
+                (world, a, b) -> a.image != null,
+                (world, a, b) -> replace(world, a, a.image.copy()));
+    }
+
+    private void addNetworkFaults() {
+        add(Fault.LATE_MESSAGE, "only the first append of A reaches B", Steps::leads, this::appendOnce);
+        add(Fault.LATE_MESSAGE, "A asks B for its vote during their handshake", this::mayCampaign, (world, a, b) -> {
+            handshakes.exchange(world, a, b);
+            raft.campaign(world, a, b);
+        });
+        add(
+                Fault.LATE_MESSAGE,
+                "A replicates to B, which knows its former origin",
+                (world, a, b) -> leads(world, a, b) && a.formerOrigin != null,
+                (world, a, b) -> {
+                    PeerOrigin former =
+                            new PeerOrigin(a.formerOrigin, a.formerOrigin.matches(a.origin()) ? a.term() : 0, false, 0);
+                    handshakes.meet(world, a, b);
+                    if (a.leads) {
+                        raft.replicate(world, a, b, former);
+                    }
+                });
+        add(
+                Fault.LATE_MESSAGE,
+                "A gets an old acknowledgement from B",
+                (world, a, b) -> leads(world, a, b) && world.hasFollowed(b, a),
+                (world, a, b) -> {
+                    handshakes.meet(world, a, b);
+                    raft.acknowledge(world, a, b, b.disk.log.size());
+                });
+        add(Fault.COPY, "A replicates to a copy of B that only it reaches", Steps::leads, (world, a, b) -> {
+            Host copy = b.copy();
+            copy.isAcknowledged = false;
+            copy.isUnlisted = true;
+            raft.replicate(world, a, copy, a.reportTo(copy));
+        });
+    }
+
+    private void addRecoveries() {
+        add(
+                Fault.RECOVERY,
+                "the newer of A and B is recovered",
+                (world, a, b) -> areOneCluster(a, b),
+                recoveries::recover);
+        add(
+                Fault.RECOVERY,
+                "A is restored",
+                (world, a, b) -> areOneCluster(a, a),
+                (world, a, b) -> recoveries.restore(world, a));
+        add(Fault.COPY, "A probes a recovered copy of B", (world, a, b) -> areServing(a, b), recoveries::probeCopy);
+        add(null, "A probes B", (world, a, b) -> areServing(a, a) && !areServing(b, b), recoveries::probe);
+        add(null, "the cluster continues from A", (world, a, b) -> mayContinue(world), (world, a, b) -> {
+            meetAll(world);
+            recoveries.continueFrom(world, a);
+        });
+    }
+
+    /** Adds the step for each member A, and for each other member B if its name has one. */
+    private void add(Fault fault, String name, Condition condition, Effect effect) {
+        if (fault != null && !scenario.has(fault)) {
+            return;
+        }
+        Effect settling = (world, a, b) -> {
+            settle(world);
+            effect.apply(world, a, b);
+        };
+        for (int a = 0; a < World.SIZE; a++) {
+            for (int b = 0; b < World.SIZE; b++) {
+                if (name.contains("B") == (a != b)) {
+                    String named = name.replaceAll("\\bA\\b", "m" + a).replace("B", "m" + b);
+                    (fault == null ? ordinary : faults)
+                            .add(new Step(named, a, b, condition, fault == null ? settling : effect));
+                }
+            }
+        }
+    }
+
+    private static boolean areServing(Host a, Host b) {
+        return !a.disk.isAlone() && !a.disk.isLost() && !b.disk.isAlone() && !b.disk.isLost();
+    }
+
+    private static boolean areOneCluster(Host a, Host b) {
+        return areServing(a, b) && !a.origin().isProvisional() && a.origin().matches(b.origin());
+    }
+
+    private static boolean leads(World world, Host a, Host b) {
+        return a.leads && areServing(a, b);
+    }
+
+    private boolean mayCampaign(World world, Host a, Host b) {
+        return world.elections.size() < scenario.electionCount && !a.disk.hasFloor() && areServing(a, b);
+    }
+
+    private boolean mayContinue(World world) {
+        boolean hasFloor = false;
+        for (Host host : world.hosts) {
+            if (host.leads || host.isOlderRelease || !areOneCluster(host, world.hosts[0])) {
+                return false;
+            }
+            hasFloor |= host.disk.hasFloor();
+        }
+        return hasFloor && world.elections.size() < scenario.electionCount;
+    }
+
+    private void campaign(World world, Host candidate, Host voter) {
+        handshakes.meet(world, candidate, voter);
+        raft.campaign(world, candidate, voter);
+    }
+
+    /** Repeats the append while the follower only saves the leader's origin or term. */
+    private void replicate(World world, Host leader, Host follower) {
+        ClusterOrigin origin = follower.origin();
+        long term = follower.term();
+        appendOnce(world, leader, follower);
+        if (!follower.origin().equals(origin) || follower.term() != term) {
+            replicate(world, leader, follower);
+        }
+    }
+
+    private void appendOnce(World world, Host leader, Host follower) {
+        handshakes.meet(world, leader, follower);
+        if (leader.leads) {
+            raft.replicate(world, leader, follower, leader.reportTo(follower));
+        }
+    }
+
+    /** A member begins to settle in the duty cycle of the commit, so only a fault comes between the two. */
+    private static void settle(World world) {
+        for (Host host : world.hosts) {
+            if (host.origin().isProvisional() && host.hasCommitted()) {
+                Handshakes.saveOrigin(world, host, OriginRules.afterCommit(host.origin()));
+            }
+        }
+    }
+
+    private static Host checkpoint(Host host) {
+        host.disk.checkpoint = host.commit;
+        return host;
+    }
+
+    /** As {@code StorageRecovery} does. */
+    private void cut(World world, Host host, boolean isWhole) {
+        Disk disk = host.disk;
+        if (flaw != Flaw.NO_FLOOR_AFTER_CUT) {
+            disk.raiseFloor(isWhole ? WalSalvage.UNKNOWN : host.lastIndex(), isWhole ? host.term() : host.lastTerm());
+        }
+        if (disk.checkpoint > 0 && flaw != Flaw.CUT_WAL_HIDES_COMMIT) {
+            disk.origin = OriginRules.afterCommit(disk.origin);
+        }
+        int kept = isWhole ? 0 : disk.log.size() - 1;
+        disk.keep(Math.max(kept, disk.checkpoint));
+        disk.firstIndex = kept < disk.checkpoint ? disk.checkpoint + 1 : disk.firstIndex;
+        handshakes.start(world, host);
+        Replication.liftReachedFloor(world, host);
+    }
+
+    private Disk newDisk(World world, Host host) {
+        Disk disk = new Disk(host.isOlderRelease ? ClusterOrigin.LEGACY : world.draw(Status.PROVISIONAL));
+        if (scenario.start == Scenario.Start.RESTORED) {
+            disk.append(new Disk.Logged(1, 2, true, 0));
+            disk.term = 2;
+            disk.checkpoint = 1;
+            disk.firstIndex = 2;
+        } else if (scenario.start == Scenario.Start.SPLIT_VOTE
+                || scenario.start == Scenario.Start.SPLIT_VOTE_WITH_OLDER_RELEASE) {
+            disk.term = 1;
+        }
+        return disk;
+    }
+
+    private void replace(World world, Host host, Disk disk) {
+        world.hasLostDisk = true;
+        host.disk = disk;
+        if (!scenario.keepsAssumptions()) {
+            Arrays.stream(world.hosts).forEach(peer -> peer.disk.remembered[host.id] = 0);
+        }
+        host.forgot = host.tookPartIn;
+        host.isUnwitnessed = false;
+        handshakes.start(world, host);
+    }
+}

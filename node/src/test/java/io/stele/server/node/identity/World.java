@@ -1,0 +1,187 @@
+package io.stele.server.node.identity;
+
+import io.stele.storage.wal.ClusterOrigin;
+import io.stele.storage.wal.ClusterOrigin.Status;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One state of the model: three members, and what the checks remember of the past. */
+final class World {
+    static final int SIZE = 3;
+    private static final int LEGACY_BIT = 1;
+
+    record Election(int history, long term, int leader) {}
+
+    /** {@code quorum} has a bit for each member that the leader has counted. */
+    record Commit(int history, Disk.Logged entry, long term, int quorum) {}
+
+    /** The steps that led to a state, last first. */
+    record Trace(String step, Trace before) {
+        @Override
+        public String toString() {
+            return (before == null ? "" : before.toString()) + "\n  " + step;
+        }
+    }
+
+    final Host[] hosts = new Host[SIZE];
+    final Scenario scenario;
+    List<Election> elections = List.of();
+    List<Commit> commits = List.of();
+    int writeCount;
+    boolean hasLostDisk;
+    Trace trace;
+
+    /** The outcomes of the last step. The search goes no further from either. */
+    Property violated;
+
+    boolean breaksAssumption;
+
+    /** The IDs of the origins that matter to other members. An origin's place here is its bit in a set of histories. */
+    List<Long> usedOrigins = List.of();
+
+    /** The histories that have become the legacy one. */
+    int legacy = LEGACY_BIT;
+
+    private long drawCount;
+
+    World(Scenario scenario) {
+        this.scenario = scenario;
+    }
+
+    World copy() {
+        World copy = new World(scenario);
+        for (Host host : hosts) {
+            copy.hosts[host.id] = host.copy();
+        }
+        copy.elections = elections;
+        copy.commits = commits;
+        copy.writeCount = writeCount;
+        copy.hasLostDisk = hasLostDisk;
+        copy.trace = trace;
+        copy.usedOrigins = usedOrigins;
+        copy.legacy = legacy;
+        copy.drawCount = drawCount;
+        return copy;
+    }
+
+    ClusterOrigin draw(Status status) {
+        return new ClusterOrigin(++drawCount, status);
+    }
+
+    /** The set of histories to which an origin belongs. */
+    int history(ClusterOrigin origin) {
+        if (origin.id() != 0 && !usedOrigins.contains(origin.id())) {
+            usedOrigins = plus(usedOrigins, origin.id());
+        }
+        int bit = LEGACY_BIT << (usedOrigins.indexOf(origin.id()) + 1);
+        return origin.isLegacy() || (bit & legacy) != 0 ? legacy | bit : bit;
+    }
+
+    /** Releases without origins cannot keep two bootstraps apart, so they are assumed to take part in only one. */
+    void onLegacy(ClusterOrigin origin) {
+        int added = history(origin) & ~legacy;
+        assume(!(hasLostDisk && wasLed(added) && wasLed(legacy)));
+        legacy |= added;
+        elections.forEach(election -> require(leaderCount(legacy, election.term()) <= 1, Property.ONE_LEADER_PER_TERM));
+    }
+
+    /** Whether the follower's last entry is of its current term, which that member has led. */
+    boolean hasFollowed(Host follower, Host leader) {
+        return follower.lastTerm() == follower.term()
+                && follower.lastIndex() >= follower.firstIndex()
+                && elections.contains(new Election(history(follower.origin()), follower.term(), leader.id));
+    }
+
+    private boolean wasLed(int history) {
+        return elections.stream().anyMatch(election -> (election.history() & history) != 0);
+    }
+
+    private long leaderCount(int history, long term) {
+        return elections.stream()
+                .filter(each -> (each.history() & history) != 0 && each.term() == term)
+                .count();
+    }
+
+    /** A member that has lost its disk is assumed to meet a peer that can tell, before it takes part again. */
+    void takePart(Host host, ClusterOrigin origin) {
+        int history = history(origin);
+        assume((host.forgot & history) == 0);
+        host.tookPartIn |= history;
+    }
+
+    void onElected(Host leader) {
+        int history = history(leader.origin());
+        require(leaderCount(history, leader.term()) == 0, Property.ONE_LEADER_PER_TERM);
+        elections = plus(elections, new Election(history, leader.term(), leader.id));
+        for (Commit commit : commitsOf(leader)) {
+            require(
+                    commit.term() > leader.term() || leader.disk.holds(commit.entry()),
+                    Property.COMMITTED_ENTRIES_STAY);
+        }
+    }
+
+    /** The leader commits its entries up to an index, and acknowledges the writes among them. */
+    void commit(Host leader, Host follower, int index) {
+        for (Disk.Logged entry : leader.disk.log.subList(0, index)) {
+            if (commitsOf(leader).stream().noneMatch(commit -> commit.entry().index() == entry.index())) {
+                commits = plus(
+                        commits,
+                        new Commit(history(leader.origin()), entry, leader.term(), 1 << leader.id | 1 << follower.id));
+            }
+        }
+        apply(leader, index);
+    }
+
+    /** A member's state consists of the entries that its history has committed, so it skips no write. */
+    void apply(Host host, int index) {
+        host.commit = Math.max(host.commit, index);
+        List<Commit> committed = host.commit == 0 ? List.of() : commitsOf(host);
+        for (Disk.Logged entry : host.disk.log.subList(0, host.commit)) {
+            require(
+                    entry.history() == 0
+                            || committed.stream()
+                                    .anyMatch(commit -> commit.entry().equals(entry)),
+                    Property.COMMITTED_ENTRIES_STAY);
+        }
+    }
+
+    void liftFloor(Host host) {
+        host.disk.floorIndex = 0;
+        host.disk.floorTerm = 0;
+        for (Commit commit : commitsOf(host)) {
+            require(
+                    (commit.quorum() & 1 << host.id) == 0 || host.disk.holds(commit.entry()),
+                    Property.FLOOR_HOLDS_UNTIL_REPAIRED);
+        }
+    }
+
+    List<Commit> commitsOf(Host host) {
+        int history = history(host.origin());
+        List<Commit> own = new ArrayList<>();
+        for (Commit commit : commits) {
+            if ((commit.history() & history) != 0) {
+                own.add(commit);
+            }
+        }
+        return own;
+    }
+
+    void assume(boolean holds) {
+        breaksAssumption |= !holds && scenario.keepsAssumptions();
+    }
+
+    void require(boolean holds, Property property) {
+        if (!holds
+                && violated == null
+                && !breaksAssumption
+                && (scenario.keepsAssumptions() || !property.needsAssumptions())) {
+            violated = property;
+        }
+    }
+
+    static <T> List<T> plus(List<T> list, T element) {
+        List<T> longer = new ArrayList<>(list);
+        longer.add(element);
+        return longer;
+    }
+}
