@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.ClusterOrigin;
@@ -63,11 +64,7 @@ final class ForgottenBootstrapTest {
     @ParameterizedTest
     @CsvSource({"2, false", "9, false", "2, true"})
     void shouldKeepItsOriginIfItHasAppliedAnEntry(int term, boolean isRemembered) {
-        interruptBootstrap(term, 1);
-        Member late = await(member -> !member.isLeader() && member.node.raft().appliedIndex() > 0);
-        assertTrue(origin(late).isProvisional());
-        cluster.others(late).forEach(Member::kill);
-        late.stop();
+        Member late = stopAfterFirstApply(term);
         ClusterOrigin next = bootstrapAgain(late, 1, isRemembered);
 
         late.start();
@@ -95,6 +92,78 @@ final class ForgottenBootstrapTest {
 
         assertEquals("ok", cluster.leader().putNow("k", "v"));
         assertEquals(origin(candidate), origin(late));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 9", "1, 3, 3", "9, 1, 1"})
+    void shouldTakeNoEntryIntoTheBootstrapOfAnOlderRelease(int lateTerm, int entryCount, int firstTerm) {
+        Member late = interruptBootstrap(lateTerm, entryCount);
+        cluster.members.stream().filter(member -> member.node != null).forEach(Member::kill);
+        cluster.others(late).forEach(member -> member.featureLevel = FeatureLevel.CLUSTER_ORIGIN - 1);
+        bootstrapAgain(late, firstTerm, false);
+
+        late.start();
+        cluster.untilReady(late);
+
+        for (int i = 0; i < KEY_COUNT; i++) {
+            assertEquals("v", late.getNow("k" + i, false));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2", "9"})
+    void shouldKeepItsOriginIfItHasLostTheEntryThatItApplied(int term) {
+        Member late = stopAfterFirstApply(term);
+        for (String name : late.disk.names()) {
+            if (name.startsWith("wal")) {
+                late.disk.lose(name);
+            }
+        }
+        ClusterOrigin next = bootstrapAgain(late, 1, false);
+
+        late.start();
+        cluster.rounds(3000);
+
+        assertFalse(origin(late).matches(next));
+        assertEquals(0, late.node.raft().leaderId());
+    }
+
+    /** Both bootstraps have the legacy origin, so only their logs tell them apart. */
+    @ParameterizedTest
+    @CsvSource({"5", "9"})
+    void shouldRefuseALeaderWhoseTermsCannotFollowItsCommittedEntries(int term) {
+        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(member -> member.featureLevel = FeatureLevel.CLUSTER_ORIGIN - 1);
+        startEmpty(cluster.members, term);
+        Member late = cluster.leader();
+        assertEquals("ok", late.putNow("old", "v"));
+        cluster.members.forEach(Member::stop);
+        bootstrapAgain(late, 1, false);
+        cluster.others(late).forEach(Member::restart);
+        cluster.leader();
+
+        late.featureLevel = FeatureLevel.CURRENT;
+        late.start();
+        cluster.rounds(3000);
+
+        assertEquals(0, late.node.raft().leaderId());
+        assertEquals("v", late.getNow("old", true));
+        assertEquals("v", cluster.leader().getNow("k0", false));
+    }
+
+    /** Returns a member that has stopped after it applied an entry, and before it settled its origin. */
+    private Member stopAfterFirstApply(int term) {
+        interruptBootstrap(term, 1);
+        Member late = await(member -> !member.isLeader() && member.node.raft().appliedIndex() > 0);
+        ClusterOrigin provisional = origin(late);
+        assertTrue(provisional.isProvisional());
+        cluster.others(late).forEach(Member::kill);
+        late.stop();
+        try (FileStore files = late.disk.mount();
+                Superblock superblock = Superblock.open(files)) {
+            superblock.saveOrigin(provisional);
+        }
+        return late;
     }
 
     /** Returns a member that has won this many terms, and committed nothing. */

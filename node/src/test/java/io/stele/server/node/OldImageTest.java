@@ -238,6 +238,20 @@ final class OldImageTest {
         cluster.until("whole", () -> !emptied.node.raft().hasVoteFloor());
     }
 
+    /** Otherwise a restored VM would catch up with what its peers remember while its network is down. */
+    @Test
+    void shouldNotRaiseTheIncarnationWhileNoPeerAnswers() {
+        cluster = new SimCluster(3);
+        Member alone = cluster.follower();
+        cluster.rounds(1000);
+        long incarnation = alone.node.superblock().incarnation();
+        cluster.others(alone).forEach(Member::kill);
+        cluster.rounds(62_000);
+        assertEquals(incarnation, alone.node.superblock().incarnation());
+        cluster.others(alone).get(0).start();
+        cluster.until("the rise", () -> alone.node.superblock().incarnation() > incarnation);
+    }
+
     @Test
     void shouldNotMistakeARestartForARollback() {
         cluster = new SimCluster(3);
