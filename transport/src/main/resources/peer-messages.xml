@@ -266,8 +266,8 @@
     </sbe:message>
 
     <sbe:message name="Introduction" id="16" description="The incarnation handshake">
-        <field name="incarnation" id="1" type="int64" description="The sender's incarnation number; 0: withheld until it knows the receiver's origin"/>
-        <field name="bootId" id="2" type="int64" description="The sender's boot ID, as in the frame header"/>
+        <field name="incarnation" id="1" type="int64" description="The sender's incarnation number; 0: this process has none yet, or does not know the receiver's origin"/>
+        <field name="bootId" id="2" type="int64" description="The sender's boot ID, as in the frame header; may be 0 with incarnation 0"/>
         <field name="knownIncarnation" id="3" type="int64" description="The receiver's highest incarnation that the sender has seen; 0: none"/>
         <field name="knownBootId" id="4" type="int64" description="The boot ID of that incarnation"/>
         <field name="term" id="5" type="int64" description="The sender's"/>
