@@ -144,7 +144,7 @@ final class ElectionTimer {
         return wait != Wait.STOPPED_LEADER && elapsed < config.electionTicks();
     }
 
-    /** A pre-candidate repeats its requests and insists on the tie-break for this long. The rest is its rivals' turn. */
+    /** A pre-candidate repeats its requests and insists on the tie-break this long. Then it is a rival's turn. */
     boolean isInFirstHalf() {
         return elapsed < timeoutTicks(drawn) / 2;
     }

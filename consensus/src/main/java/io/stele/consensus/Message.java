@@ -16,7 +16,8 @@ import org.agrona.DirectBuffer;
  *   APPEND_REPLY     acknowledged index    lossToken
  *     if refused     the append's index    lossToken, retryIndex, retryTerm, needsSnapshot
  *   HEARTBEAT                              commit, round, roundTripTicks, cannotCommit
- *   HEARTBEAT_REPLY                        commit, round, syncTicks, delayTicks, leaderPriority, lowPriority, ineligible
+ *   HEARTBEAT_REPLY                        commit, round, syncTicks, delayTicks, leaderPriority, lowPriority,
+ *                                          ineligible
  *   SNAPSHOT         an entry to cover
  *   READ                                   readAttempt
  *   READ_REPLY       the read index        readAttempt, refused
