@@ -62,21 +62,23 @@ public final class PodStart {
                         readData(), volume.isBootstrapping(), volume.request(System.currentTimeMillis()));
                 publish(state.report());
                 Survey survey = surveyor.surveyWithout(self, state.request() != null);
-                if (state.request() != null
-                        && state.request().kind() == RecoveryRequest.Kind.RECOVER
-                        && data.exists()) {
-                    survey = StoredMember.addTo(
-                            survey, self, volume.data(), config.optional().walDirectory(), roster);
-                }
                 if (volume.dataFiles().equals(dataFiles)
                         && Objects.equals(state.request(), volume.request(System.currentTimeMillis()))) {
-                    flags = take(StartRule.decide(self, state, survey), survey);
+                    flags = take(StartRule.decide(self, state, withOwnLog(survey, state.request())), survey);
                 }
             }
         } finally {
             CloseHelper.close(reports);
         }
         return flags;
+    }
+
+    /** Opening the data can change the times of its files, so this must follow their comparison. */
+    private Survey withOwnLog(Survey survey, RecoveryRequest request) {
+        return request != null && request.kind() == RecoveryRequest.Kind.RECOVER && data.exists()
+                ? StoredMember.addTo(
+                        survey, self, volume.data(), config.optional().walDirectory(), roster)
+                : survey;
     }
 
     private Data readData() throws IOException {

@@ -173,10 +173,7 @@ public final class Continuation {
 
     private void claim(boolean isLate, long nowNs) {
         if (isLate) {
-            finish(
-                    refusal(
-                            "not all members have agreed in time; check their logs and disks, and run the command again"),
-                    nowNs);
+            finish(refusal("not all members have agreed in time; check their logs and disks, and try again"), nowNs);
         } else if (survey.ask() && confirm(nowNs) && log.level().request("a revision jump", FeatureLevel.CONTINUE)) {
             appendJump(nowNs);
         }
@@ -192,7 +189,7 @@ public final class Continuation {
         if (logIndex != 0) {
             jump = new LogEnd(log.status().term(), logIndex);
             LOG.warn(
-                    "continuing the cluster from this member, as the operator requests; any writes after index {} are lost",
+                    "continuing the cluster from this member, as requested; any writes after index {} are lost",
                     logIndex - 1);
             enter(Step.AWAIT_COMMIT, nowNs);
         }
