@@ -479,6 +479,10 @@ public final class SimCluster implements AutoCloseable {
                 leader.machine().members().members());
         Member member = new Member(testbed.addHost(name, joining));
         member.featureLevel = featureLevel;
+        for (Member former : members) {
+            // With the seed of a former host of that name, it would draw that host's origin.
+            member.incarnation += former.name.equals(name) ? former.incarnation : 0;
+        }
         members.add(member);
         member.start();
         return member;
