@@ -255,6 +255,7 @@ public final class SimMember {
                 .lineageProbe(world.testbed::probe)
                 .clock(world.ports.clock(clock))
                 .backup(backup == null ? null : backup.context())
+                .lineageProbe(world.testbed::probe)
                 .trace(world.hasOneHistory() ? world.raft.trace(this) : RaftTrace.NONE)
                 .watchLimits(world.options.watchLimits(number))
                 .machine(limits -> world.options.machineLimits(limits, number))
