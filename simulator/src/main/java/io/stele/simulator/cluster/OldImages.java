@@ -79,7 +79,7 @@ final class OldImages {
         } else if (recent != null
                 && member.isUp()
                 && !member.isPaused()
-                && member.node().status().ready()) {
+                && member.node().raft().leaderId() != 0) {
             servedNs += POLL_NS;
             if (member.bootNumber() > recentBootNumber) {
                 keepIfRemembered(Sometimes.IMAGE_FROM_BEFORE_A_START);
@@ -91,7 +91,10 @@ final class OldImages {
 
     private void keepIfRemembered(Sometimes reason) {
         long incarnation = member.host.readDurable(Superblock::incarnation);
-        if (!member.node().superblock().hasNotes() && isRemembered(incarnation) && isStartAcknowledged()) {
+        if (member.node().status().ready()
+                && !member.node().superblock().hasNotes()
+                && isRemembered(incarnation)
+                && isStartAcknowledged()) {
             if (old.size() == IMAGES_MAX) {
                 old.remove(random.nextInt(IMAGES_MAX));
             }
