@@ -121,7 +121,7 @@ public final class ClusterWorld {
     }
 
     /**
-     * Ends the checks that assume one history, while all members are stopped. Those of a single member go on: its files,
+     * Ends the checks that assume one history, while all members are stopped. Those of one member go on: its files,
      * its state, its feature level, and that it stops only with a cause.
      */
     void allowSeveralHistories() {
