@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
+import io.stele.machine.model.Request;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.FileStore;
@@ -195,7 +196,8 @@ final class DurableCommitTest {
             Member member = cluster.follower();
             member.restart(); // its checkpoint has the user
             for (int i = 0; i < 5; i++) {
-                assertEquals("ok", member.putNow("a", "1"));
+                assertEquals("ok", member.putNow("b", "1"));
+                assertEquals("ok", member.sendNow(AuthRequests.of(Request.delete("b"))));
             }
             SavedCommit before = member.node.superblock().commit();
             assertEquals("ok", member.sendNow(ENABLE_AUTH));
@@ -203,7 +205,7 @@ final class DurableCommitTest {
             plant(member, before); // as in an image of the disk
             member.disk.names().stream().filter(name -> name.startsWith("wal-")).forEach(member.disk::lose);
             member.start();
-            member.lookupNs = TimeUnit.MILLISECONDS.toNanos(2); // so the repair ends before the replay does
+            member.removalNs = TimeUnit.MILLISECONDS.toNanos(2); // so the repair ends before the replay does
             assertTrue(member.node.raft().hasVoteFloor());
             runUntil(() -> member.node.raft().lastIndex() > before.logIndex());
             run(steps);
