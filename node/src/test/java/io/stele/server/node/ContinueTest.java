@@ -83,6 +83,40 @@ final class ContinueTest {
         continueFrom(member(2));
     }
 
+    /** Only the newest image shows that the second one is old. */
+    @Test
+    void shouldWaitAlthoughTheNewestImageBootsAMinuteLate() {
+        cluster = new SimCluster(3);
+        List<Runnable> images = takeImages();
+        cluster.members.forEach(Member::kill);
+        images.forEach(Runnable::run);
+        cluster.others(member(2)).forEach(Member::start);
+        cluster.rounds(62_000);
+
+        member(2).start();
+        assertAllName(member(2));
+        continueFrom(member(2));
+    }
+
+    @Test
+    void shouldKeepTheLostWritesInTheirOwnBackupHistory(@TempDir Path root) throws IOException {
+        BackupFixture backup = new BackupFixture(root);
+        cluster = backup.start(3);
+        List<Runnable> images = takeImages();
+        backup.awaitBackedUp();
+        long lostRevision = issuedRevision;
+        rollBack(images);
+        continueFrom(member(2));
+        backup.awaitBackedUp();
+
+        List<Long> ends = new ArrayList<>();
+        for (History history : backup.catalog().histories()) {
+            assertEquals(List.of(), BackupFixture.verify(history));
+            ends.add(history.ranges().get(history.ranges().size() - 1).last().revision());
+        }
+        assertEquals(List.of(lostRevision, issuedRevision), ends);
+    }
+
     @Test
     void shouldLeaveOneOldImageToTheQuorum() {
         cluster = new SimCluster(3);

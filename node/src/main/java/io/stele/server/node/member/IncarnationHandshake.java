@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <li>After their answers it saves the next number, which the peers save too before they acknowledge it.
  *   <li>The member neither votes nor campaigns until a quorum has acknowledged that number. A lagging member may use
  *       the newest configuration that its peers report ({@link PeerConfigurations}).
- *   <li>It repeats the first three steps once a minute, so that an image of a running member ages too.
+ *   <li>While it has a leader, it repeats the first three steps once a minute, so that an image of it ages too.
  * </ol>
  */
 public final class IncarnationHandshake {
@@ -174,9 +174,9 @@ public final class IncarnationHandshake {
 
     private void scheduleRise(long nowNs) {
         boolean isRising = isRiseDue || metadata.incarnation() < stagedIncarnation;
-        if (!isRising
-                && (nowNs - nextIncarnationNs >= 0 || lacksTag(metadata.incarnation()))
-                && knownIds().length > 1) {
+        // A wait for a leader is no service: the only peers that answer may have even older disks.
+        boolean hasServed = nowNs - nextIncarnationNs >= 0 && raft.isLed();
+        if (!isRising && (hasServed || lacksTag(metadata.incarnation())) && knownIds().length > 1) {
             askForRise(nowNs);
         }
     }
