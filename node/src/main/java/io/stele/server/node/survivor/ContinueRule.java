@@ -18,7 +18,7 @@ public record ContinueRule(Membership membership, List<MemberReport> reports) {
     public enum Finding {
         /** It has one. */
         HAS_LEADER,
-        /** Not because of a vote floor: no member has one, or a quorum can elect a leader all the same. */
+        /** Not because of a known vote floor: no report has one, or a quorum can elect a leader all the same. */
         NOT_BLOCKED,
         /** A member that does not answer may have the missing writes. */
         SILENT,
@@ -84,12 +84,15 @@ public record ContinueRule(Membership membership, List<MemberReport> reports) {
         String cause = "writes may be missing: a rollback, an emptied disk or a damaged WAL was detected on "
                 + join(reports.stream().filter(MemberReport::hasLostEntries).mapToLong(MemberReport::memberId), names)
                 + "; ";
+        String silence = "no answer from " + join(silentIds(), names)
+                + ", which must run and offer feature level 5; of the others, " + newest;
+        boolean isUncertain =
+                silentIds().findAny().isPresent() && reports.stream().noneMatch(this::isElectable);
         return switch (finding()) {
             case HAS_LEADER -> "the cluster has a leader";
-            case NOT_BLOCKED -> "no lost data prevents an election; of the members that answer, " + newest;
-            case SILENT ->
-                cause + "no answer from " + join(silentIds(), names)
-                        + ", which must run and offer feature level 5; of the others, " + newest;
+            case NOT_BLOCKED ->
+                isUncertain ? silence : "no lost data prevents an election; of the members that answer, " + newest;
+            case SILENT -> cause + silence;
             case NEWEST_CANNOT_LEAD ->
                 cause + newest + ", but is a learner or has a damaged state; see docs/recovery.md";
             case BLOCKED ->

@@ -48,6 +48,13 @@ final class ContinueRuleTest {
                 new MemberReport(3, 3, THIRD.log(), LogEnd.EMPTY, false, false));
     }
 
+    /** Rolled-back members of an older release answer no survey. */
+    @Test
+    void shouldNotRuleOutLostDataOnSilentMembers() {
+        String text = new ContinueRule(THREE, List.of(THIRD)).explain(id -> "m" + id);
+        assertTrue(text.startsWith("no answer from m1, m2"), text);
+    }
+
     @Test
     void shouldNameOnEveryMemberTheSameOneThatAllWillVoteFor() {
         int blockedCount = 0;
