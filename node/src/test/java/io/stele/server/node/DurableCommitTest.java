@@ -140,13 +140,28 @@ final class DurableCommitTest {
     void shouldSaveAnExpiryOfTokensWithoutWaitingForIt() {
         begin(1);
         Member member = cluster.leader();
-        DirectBuffer expiry = AuthRequests.with(
-                blank(RequestType.TOKEN), TokenRequestDecoder.actionEncodingOffset(), TokenAction.EXPIRE.value());
-        long logIndex = member.node.raft().propose(StateMachine.COMMAND, expiry, 0, expiry.capacity());
-        runUntil(() -> member.machine().appliedIndex() == logIndex);
+        long logIndex = expireTokens(member);
         assertTrue(member.node.superblock().commit().logIndex() < logIndex);
         assertFalse(member.node.syncAgent().hasWork());
         cluster.until("it is saved", () -> member.node.superblock().commit().logIndex() == logIndex);
+    }
+
+    @Test
+    void shouldWaitForALeaderAfterACrashBeforeAnExpiryOfTokensIsSaved() {
+        begin(3);
+        Member member = cluster.leader();
+        expireTokens(member);
+        cutPower(1);
+        member.start();
+        assertWaitsAlone(member);
+    }
+
+    private long expireTokens(Member leader) {
+        DirectBuffer expiry = AuthRequests.with(
+                blank(RequestType.TOKEN), TokenRequestDecoder.actionEncodingOffset(), TokenAction.EXPIRE.value());
+        long logIndex = leader.node.raft().propose(StateMachine.COMMAND, expiry, 0, expiry.capacity());
+        runUntil(() -> leader.machine().appliedIndex() == logIndex);
+        return logIndex;
     }
 
     @Test

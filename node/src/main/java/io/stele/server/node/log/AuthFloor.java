@@ -9,18 +9,19 @@ import io.stele.storage.wal.Wal;
  * Until the member has applied that entry again, its state must not decide on a client's access.
  *
  * <p>The entry is within the {@link DurableCommit}, so the wait ends with the replay. Only a member that has lost log
- * entries, or that an older release ran last, needs a leader to reach it.
+ * entries, that an older release ran last, or that crashed just as tokens expired, needs a leader to reach it.
  */
 public final class AuthFloor {
 
     private long logIndex;
     private long term;
 
-    /** {@code enforcedIndex}: the last entry that the member may have enforced. */
+    /** {@code enforcedIndex}: the last entry that the member may have enforced, apart from expiries of tokens. */
     AuthFloor(Wal wal, long appliedIndex, long enforcedIndex) {
         EntryView entry = new EntryView();
-        for (long next = appliedIndex + 1; next <= enforcedIndex; next++) {
-            if (wal.read(next, entry) && EntryEffect.of(entry).mayRestrictAccess()) {
+        for (long next = appliedIndex + 1; next <= wal.lastIndex(); next++) {
+            EntryEffect effect = wal.read(next, entry) ? EntryEffect.of(entry) : EntryEffect.NONE;
+            if (next <= enforcedIndex ? effect.mayRestrictAccess() : effect == EntryEffect.TOKEN_EXPIRY) {
                 moveTo(next, entry.term());
             }
         }
