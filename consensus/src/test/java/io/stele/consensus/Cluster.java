@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 /** A single-threaded cluster and its network, checked at every step. An isolated member sends and receives nothing. */
 final class Cluster {
     private static final int ROUNDS_MAX = 10_000;
-    private static final Consumer<String> SILENT = line -> {};
 
     private final Map<Long, TestMember> members = new TreeMap<>();
     private final Checker checker = new Checker(members);
@@ -22,7 +21,7 @@ final class Cluster {
     private final TreeSet<Long> cutOff = new TreeSet<>();
     private final LongFunction<RaftConfig> configs;
     private Predicate<Packet> filter = packet -> true;
-    private Consumer<String> transcript = SILENT;
+    private Consumer<String> transcript; // null for none
     private long lastReadId;
 
     Cluster(LongFunction<RaftConfig> configs) {
@@ -119,7 +118,7 @@ final class Cluster {
             to.receive(packet.snapshot());
             reportSnapshot(packet, true);
         } else {
-            if (!transcript.equals(SILENT)) { // describing each packet would take most of a timed test
+            if (transcript != null) { // describing each packet would take most of a timed test
                 transcript.accept(packet.describe());
             }
             to.raft().step(packet.message());
@@ -129,7 +128,7 @@ final class Cluster {
 
     /** Drops a packet. The sender learns of the loss only if it was a snapshot. */
     void lose(Packet packet) {
-        if (!transcript.equals(SILENT)) {
+        if (transcript != null) {
             transcript.accept("lost: " + packet.describe());
         }
         if (packet.snapshot() != null) {

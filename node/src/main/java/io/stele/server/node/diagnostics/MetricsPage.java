@@ -178,7 +178,8 @@ final class MetricsPage {
         page.gauge("etcd_network_active_peers", "Connected peers.", active);
         page.gauge(
                 "stele_refused_peers",
-                "Running peers whose data has another cluster origin; on a member that was declared lost, all its peers.",
+                "Running peers whose data has another cluster origin;"
+                        + " on a member that was declared lost, all its peers.",
                 peers.refusedCount());
         PeerCounters traffic = peers.counters();
         page.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to other members.", traffic.bytesSent());

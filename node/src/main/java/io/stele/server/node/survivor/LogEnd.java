@@ -7,7 +7,7 @@ import java.util.function.Function;
  * The last entry on a member's disk, and the one rule by which every recovery compares survivors: the later term wins,
  * and then the higher index.
  *
- * <p>A log is a prefix of the log of its last term's leader, which had all committed entries of earlier terms.
+ * <p>A log is a prefix of the log of its last term's leader, which had all earlier committed entries.
  * So the newest log has every committed entry that any of the compared logs has. That also holds for a learner, an old
  * image and a WAL that was cut, for which only the remaining entries count. The commit index proves nothing: a member
  * may not have learned it, or may have forgotten it in a restart.
