@@ -128,16 +128,20 @@ final class ElectionTimer {
     }
 
     boolean isDue() {
-        return elapsed >= timeoutTicks(drawn);
+        return elapsed >= timeoutTicks();
     }
 
-    private long timeoutTicks(long base) {
+    private long timeoutTicks() {
         long pace = Math.min(paceTicks, PACE_MAX * config.electionTicks());
         return switch (wait) {
-            case LEADER -> base + Math.min(roundTripTicks, ROUND_TRIP_MAX * config.electionTicks());
+            case LEADER -> drawn + Math.min(roundTripTicks, ROUND_TRIP_MAX * config.electionTicks());
             case STOPPED_LEADER -> config.heartbeatTicks() + 1L;
-            case RIVAL, WINNER -> (base + 2 * pace) << Math.max(0, votesWithoutLeader - 1);
+            case RIVAL, WINNER -> doubled(drawn + 2 * pace);
         };
+    }
+
+    private long doubled(long ticks) {
+        return ticks << Math.max(0, votesWithoutLeader - 1);
     }
 
     boolean hasRecentContact() {
@@ -146,14 +150,15 @@ final class ElectionTimer {
 
     /** A pre-candidate repeats its requests and insists on the tie-break this long. Then it is a rival's turn. */
     boolean isInFirstHalf() {
-        return elapsed < timeoutTicks(drawn) / 2;
+        return elapsed < timeoutTicks() / 2;
     }
 
     /**
-     * Whether this member has voted in an election that may still succeed: for the shortest timeout, as after a
-     * heartbeat. The candidate that got its vote has had its turn, and must wait for the whole timeout.
+     * Whether this member has voted in an election that may still succeed: until the winner's heartbeat could have
+     * arrived. Saves do not count, because a rival that asks has waited at its own pace, which may be newer. The
+     * candidate that got the vote has had its turn, and must wait for the whole timeout.
      */
     boolean awaitsWinner(boolean isAskedByOwnCandidate) {
-        return wait == Wait.WINNER && elapsed < timeoutTicks(isAskedByOwnCandidate ? drawn : config.electionTicks());
+        return wait == Wait.WINNER && elapsed < (isAskedByOwnCandidate ? timeoutTicks() : doubled(baseTicks()));
     }
 }

@@ -53,6 +53,38 @@ final class ElectionTimeoutTest {
         });
     }
 
+    /** Several members become candidates during the stall, and split the vote when it ends. */
+    @Test
+    void shouldElectSoonAfterAStallOfAllDisks() {
+        forSeeds(seed -> {
+            TimedCluster timed = new TimedCluster(5, seed, FAST);
+            timed.slowDown(id -> 60_000_000, id -> 0);
+            timed.run(20_000);
+            timed.recoverDisks();
+
+            timed.awaitLeader(1000);
+        });
+    }
+
+    @Test
+    void shouldFailOverBesideASuccessorWhoseDiskStalledInTheTransfer() {
+        forSeeds(seed -> {
+            TimedCluster timed = new TimedCluster(3, seed, FAST);
+            timed.awaitLeader(1000);
+            timed.run(500);
+            TestMember leader = timed.cluster().leader();
+            long target = leader.id() % 3 + 1;
+            timed.slowDown(id -> id == target ? 60_000_000 : 0, id -> 0);
+            leader.raft().transferLeadership(target);
+            timed.run(10_000);
+            assertTrue(leader.propose("a write that makes the successor lose") > 0);
+            timed.killLeader();
+            timed.recoverDisks();
+
+            timed.awaitLeader(1000);
+        });
+    }
+
     @Test
     void shouldNotWaitForADeadCandidateAsLongAsTheDisksHung() {
         Cluster cluster = Cluster.ofVoters(3);
