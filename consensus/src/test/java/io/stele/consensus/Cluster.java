@@ -113,14 +113,13 @@ final class Cluster {
             lose(packet);
             return;
         }
-        if (packet.snapshot() != null) {
+        if (transcript != null) { // describing each packet would take most of a timed test
             transcript.accept(packet.describe());
+        }
+        if (packet.snapshot() != null) {
             to.receive(packet.snapshot());
             reportSnapshot(packet, true);
         } else {
-            if (transcript != null) { // describing each packet would take most of a timed test
-                transcript.accept(packet.describe());
-            }
             to.raft().step(packet.message());
         }
         checker.checkMember(to);
