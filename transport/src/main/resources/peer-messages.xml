@@ -283,6 +283,7 @@
         <field name="originStatus" id="15" type="uint8" sinceVersion="6" description="0: legacy; 1: provisional; 2: settled"/>
         <field name="leads" id="16" type="int8" sinceVersion="6" description="1: the sender is the leader of its term"/>
         <field name="hasHistory" id="17" type="int8" sinceVersion="6" description="1: the sender has, or has lost, log entries other than entry 1 of term 1"/>
+        <field name="lostTerm" id="18" type="int64" sinceVersion="7" description="The term of the sender's unbounded vote floor, until it knows of a later leader; else 0"/>
     </sbe:message>
 
     <sbe:message name="ProvisionalPeer" id="25" sinceVersion="2" description="A member that the receiver may not know yet">

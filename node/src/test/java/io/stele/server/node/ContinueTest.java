@@ -99,6 +99,23 @@ final class ContinueTest {
     }
 
     @Test
+    void shouldWaitAlthoughTheOlderImagesRestartBeforeTheNewestBoots() {
+        cluster = new SimCluster(3);
+        List<Runnable> images = takeImages();
+        cluster.members.forEach(Member::kill);
+        images.forEach(Runnable::run);
+        cluster.others(member(2)).forEach(Member::start);
+        for (int i = 0; i < 8; i++) {
+            cluster.rounds(300);
+            member(i % 2).killAndStart();
+        }
+
+        member(2).start();
+        assertAllName(member(2));
+        continueFrom(member(2));
+    }
+
+    @Test
     void shouldKeepTheLostWritesInTheirOwnBackupHistory(@TempDir Path root) throws IOException {
         BackupFixture backup = new BackupFixture(root);
         cluster = backup.start(3);

@@ -52,6 +52,16 @@ public record Incarnation(long stored, long used) {
         return knowsLeader || (hasQuorumAnswered && !hasUnboundedVoteFloor);
     }
 
+    /**
+     * Whether a peer's answer counts. One that was rolled back itself has forgotten what it knew, so it counts only for
+     * a member that needs its vote and can get it.
+     *
+     * @param peerLostTerm the term of the peer's unbounded vote floor while it waits for a leader; else 0
+     */
+    public static boolean countsAnswer(long lastTerm, long peerLostTerm) {
+        return peerLostTerm == 0 || lastTerm > peerLostTerm;
+    }
+
     /** Whether a message is from the member's leader, or shows that one was elected above the member's vote floor. */
     public static boolean showsLeader(Message message, long term, long voteFloorTerm) {
         return PeerAdmission.isFromLeader(message.type())

@@ -20,6 +20,8 @@ final class HandshakeCodec {
     private static final int BLOCK_LENGTH_WITH_LEVELS = IntroductionDecoder.originIdEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_ORIGIN =
             IntroductionDecoder.hasHistoryEncodingOffset() + IntroductionDecoder.hasHistoryEncodingLength();
+    private static final int BLOCK_LENGTH_WITH_LOST_TERM =
+            IntroductionDecoder.lostTermEncodingOffset() + IntroductionDecoder.lostTermEncodingLength();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -68,6 +70,10 @@ final class HandshakeCodec {
 
     boolean hasVoterCount() {
         return header.blockLength() >= BLOCK_LENGTH_WITH_VOTERS;
+    }
+
+    long lostTerm() {
+        return header.blockLength() < BLOCK_LENGTH_WITH_LOST_TERM || !knowsOrigins ? 0 : decoder.lostTerm();
     }
 
     int clusterLevel() {

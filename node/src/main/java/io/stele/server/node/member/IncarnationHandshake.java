@@ -265,6 +265,7 @@ public final class IncarnationHandshake {
                 .originId(metadata.origin().id())
                 .originStatus((short) metadata.origin().status().code())
                 .leads((byte) (raft.isLeader() ? 1 : 0))
+                .lostTerm(isRiseDue && metadata.hasUnboundedVoteFloor() ? metadata.voteFloorTerm() : 0)
                 .hasHistory((byte) (standing.hasHistory() ? 1 : 0));
         peers.send(memberId, StreamKind.URGENT, codec.buffer(), 0, codec.length());
     }
@@ -330,7 +331,8 @@ public final class IncarnationHandshake {
                         + peers.describe(memberId) + " has seen incarnation " + remembered
                         + ", and this process has " + metadata.incarnation());
         }
-        if (handshake.asks() == 0) { // before it has heard from this member, a peer may withhold what it remembers
+        // Before it has heard from this member, a peer may withhold what it remembers.
+        if (handshake.asks() == 0 && Incarnation.countsAnswer(standing.lastTerm(), codec.lostTerm())) {
             answeredBy.add(memberId);
         }
         warnIfUnheard(memberId, handshake, nowNs);
@@ -338,7 +340,7 @@ public final class IncarnationHandshake {
 
     /** A member that its peers neither answer nor acknowledge is unreachable, or has a duplicate. */
     private void warnIfUnheard(long memberId, IntroductionDecoder handshake, long nowNs) {
-        if (!acknowledgedBy.isEmpty() || (incarnation().own() == 0 && !answeredBy.isEmpty())) {
+        if (!acknowledgedBy.isEmpty() || (incarnation().own() == 0 && handshake.asks() == 0)) {
             unacknowledgedSinceNs = NEVER;
         } else if (unacknowledgedSinceNs == NEVER) {
             unacknowledgedSinceNs = nowNs;

@@ -10,6 +10,8 @@ enum Fault {
     BOOTSTRAP_AGAIN,
     /** Taking an image, and returning to it, each count. */
     IMAGE,
+    /** One disk is emptied, and another returns to its image. */
+    TWO_AGES,
     /** A message overtakes a handshake, or arrives from an earlier history. */
     LATE_MESSAGE,
     /** A copy of a member runs at another address. */

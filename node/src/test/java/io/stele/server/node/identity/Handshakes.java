@@ -41,8 +41,17 @@ final class Handshakes {
     void exchange(World world, Host one, Host other) {
         boolean hasOneAnswered = receive(world, other, one);
         boolean hasOtherAnswered = receive(world, one, other);
-        rise(other, hasOneAnswered, false);
-        rise(one, hasOtherAnswered, false);
+        rise(other, hasOneAnswered && counts(other, one), false);
+        rise(one, hasOtherAnswered && counts(one, other), false);
+    }
+
+    private boolean counts(Host self, Host peer) {
+        return flaw == Flaw.ROLLED_BACK_PEER_COUNTS || Incarnation.countsAnswer(self.lastTerm(), lostTerm(self, peer));
+    }
+
+    private static long lostTerm(Host self, Host peer) {
+        boolean isReported = !self.isOlderRelease && !peer.isOlderRelease;
+        return isReported && peer.isRiseDue && peer.disk.floorIndex == WalSalvage.UNKNOWN ? peer.disk.floorTerm : 0;
     }
 
     void rise(Host host, boolean hasQuorumAnswered, boolean knowsLeader) {
@@ -64,7 +73,7 @@ final class Handshakes {
             return false;
         }
         boolean tells = Relation.of(peer.origin(), self.reportTo(peer)).isAdmitted() || !OriginRules.usesTag(peer);
-        if (self.forgot != 0) {
+        if (self.forgot != 0 && Incarnation.countsAnswer(self.lastTerm(), lostTerm(self, peer))) {
             self.isUnwitnessed |= !tells || peer.disk.rememberedPeriod[self.id] <= self.disk.period;
             self.forgot = self.isUnwitnessed ? self.forgot : 0;
         }

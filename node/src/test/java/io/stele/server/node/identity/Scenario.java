@@ -15,6 +15,7 @@ enum Scenario {
     CUT_WALS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.CUT_WAL),
     LOST_DISKS(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.EMPTY_DISK, Fault.COPY),
     OLD_IMAGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.IMAGE),
+    DISKS_OF_TWO_AGES(Start.IMAGED, 2, 1, 1, Fault.CRASH, Fault.TWO_AGES),
     RECOVERIES(Start.SERVING, 2, 1, 1, Fault.CRASH, Fault.RECOVERY, Fault.COPY),
     ANY_FAULT(Start.IMAGED, 1, 2, 2, Fault.values()),
     ANY_TWO_FAULTS(Start.SERVING, 2, 1, 1, Fault.values()),
@@ -67,7 +68,7 @@ enum Scenario {
     }
 
     boolean losesDisks() {
-        return has(Fault.EMPTY_DISK) || has(Fault.BOOTSTRAP_AGAIN) || has(Fault.IMAGE);
+        return has(Fault.EMPTY_DISK) || has(Fault.BOOTSTRAP_AGAIN) || has(Fault.IMAGE) || has(Fault.TWO_AGES);
     }
 
     boolean keepsAssumptions() {

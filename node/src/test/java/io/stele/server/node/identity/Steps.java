@@ -124,6 +124,14 @@ final class Steps {
                 "A returns to its image",
                 (world, a, b) -> a.image != null,
                 (world, a, b) -> replace(world, a, a.image.copy()));
+        add(
+                Fault.TWO_AGES,
+                "A gets a new disk, and B returns to its image",
+                (world, a, b) -> b.image != null,
+                (world, a, b) -> {
+                    replace(world, a, newDisk(world, a));
+                    replace(world, b, b.image.copy());
+                });
     }
 
     private void addNetworkFaults() {
