@@ -69,7 +69,7 @@ final class SlowElectionTest {
     @ParameterizedTest
     @CsvSource({"3,3000", "5,3000", "3,20000", "5,20000"})
     void shouldElectWhenAMemberDiesInASlowElection(int voters, int syncMs) {
-        TimedCluster.forSeeds(SEEDS, seed -> {
+        TimedCluster.forSeeds(5 * SEEDS, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             TimedCluster timed = new TimedCluster(voters, seed, new Pace(1_000, syncMs * 100, 0));
             timed.slowDown(id -> syncMs * 1000L, id -> 0);
