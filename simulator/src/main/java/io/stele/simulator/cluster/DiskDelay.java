@@ -33,11 +33,6 @@ final class DiskDelay {
         untilNs = 0;
     }
 
-    /** Whether the last delay, which may have ended, included syncs. */
-    boolean hasDelayedSyncs() {
-        return delayed.contains(Calls.WAL_SYNCS);
-    }
-
     boolean isActive(long nowNs) {
         return nowNs < untilNs;
     }

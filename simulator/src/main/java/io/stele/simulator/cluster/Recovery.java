@@ -154,13 +154,13 @@ final class Recovery {
 
     /**
      * A member that voted during the faults still waits at the pace that it measured then: for two paces, doubled twice
-     * at most. A save takes up to four syncs.
+     * at most.
      */
     private long pendingElectionNs() {
-        Environment past = world.options.environment;
-        long paceNsMax = PACE_TIMEOUTS_MAX * world.options.electionMs * MS_NS;
-        boolean hadSlowSyncs = world.members.stream().anyMatch(member -> member.delay.hasDelayedSyncs());
-        return 8 * (hadSlowSyncs ? paceNsMax : Math.min(paceNsMax, 4 * past.syncNs() + past.roundTripNs()));
+        long saveNs =
+                world.members.stream().mapToLong(SimMember::voteSaveNs).max().orElse(0);
+        long paceNs = saveNs + world.options.environment.roundTripNs();
+        return 8 * Math.min(paceNs, PACE_TIMEOUTS_MAX * world.options.electionMs * MS_NS);
     }
 
     private void serve(List<SimMember> members) {

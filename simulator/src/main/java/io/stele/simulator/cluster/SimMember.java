@@ -78,6 +78,8 @@ public final class SimMember {
     private long pausedUntilNs;
     private long appendedPosition;
     private long applied;
+    private long voteSaveBeganNs = -1;
+    private long voteSaveNs;
     private StateMachine machineSeen;
     private int installCount;
     private long lastTurnNs;
@@ -477,7 +479,22 @@ public final class SimMember {
         }
     }
 
+    /** How long this member's last save of a term or vote took, or has taken so far. */
+    long voteSaveNs() {
+        return voteSaveBeganNs < 0 ? voteSaveNs : world.time.nanoTime() - voteSaveBeganNs;
+    }
+
+    private void timeVoteSave() {
+        voteSaveNs = voteSaveNs();
+        if (!isUp() || !node().superblock().hasNotedVote()) {
+            voteSaveBeganNs = -1;
+        } else if (voteSaveBeganNs < 0) {
+            voteSaveBeganNs = world.time.nanoTime();
+        }
+    }
+
     private void stepSyncAgent() {
+        timeVoteSave();
         if (!isUp() || isLate(syncSlot, Calls.WAL_SYNCS)) {
             return;
         }
@@ -487,6 +504,7 @@ public final class SimMember {
         }
         begunSyncs.remove(syncSlot);
         if (host.step(SimThread.SYNC) > 0) {
+            timeVoteSave();
             wake(world.time.nanoTime());
         }
         if (node().syncAgent().hasWork()) {
