@@ -125,6 +125,7 @@ final class BackupRepairTest {
             for (int i = 0; i < 80 || cluster.leader().node.log().firstIndex() <= missedIndex; i++) {
                 assertEquals("ok", cluster.leader().putNow("long", LONG_VALUE + i));
                 cluster.rounds(i == 60 ? 3500 : 0); // the backup releases the WAL
+                cluster.rounds(i == 100 ? 31_000 : 0); // so does a leader that has just sent this member a snapshot
             }
             backup.write("last", 3);
             long appliedIndex = cluster.leader().machine().appliedIndex();
