@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Crashes all members soon after a random auth change and restarts them one at a time, so that none has a quorum. A
- * member that had applied or acknowledged the change must not serve a read that the change forbids.
+ * member that had applied or acknowledged the change must not serve a read that the change forbids. Its saved commit
+ * index lets it deny that read without a leader.
  * {@code -Drestart.seeds=N} runs more.
  */
 @Tag("slow")
@@ -43,12 +44,12 @@ class RestartWithoutQuorumTest {
     private SplittableRandom random;
     private ClusterClient admin;
     private int servedCount;
-    private int heldBackCount;
+    private int deniedCount;
 
     @Test
     void shouldNeverServeUnderOlderRules() {
         Seeds.onQuietClusters(SEEDS, this::run);
-        assertTrue(servedCount > 0 && heldBackCount > 0, servedCount + " served, " + heldBackCount + " held back");
+        assertTrue(servedCount > 0 && deniedCount > 0, servedCount + " served, " + deniedCount + " denied");
     }
 
     /** False if the seed's members run a release without authentication. */
@@ -130,7 +131,7 @@ class RestartWithoutQuorumTest {
                 error != null || world.answers.access().newest().allows(user, get),
                 member + " served '" + user + "' after " + change);
         servedCount += error == null ? 1 : 0;
-        heldBackCount += ApiError.NO_LEADER.text().equals(error) ? 1 : 0;
+        deniedCount += ApiError.PERMISSION_DENIED.text().equals(error) ? 1 : 0;
     }
 
     private Call change(AuthChange change, String name, String role) {
