@@ -9,7 +9,7 @@ import io.stele.storage.wal.Wal;
 
 /**
  * Makes the commit index durable before a change of membership or access is applied. A restarted member applies its log
- * up to that index by itself, so it needs no leader to return to the last such change that anyone has seen.
+ * up to that index by itself, so it needs no leader to return to the last such change that a client has seen.
  *
  * <p>An expiry of tokens starts a save too, but does not wait for it: there can be one each second, no client gets a
  * reply to it, and all writes would wait behind it.

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  *       until it has installed a snapshot. It keeps its log and its vote. Fencing survives a restart.
  *   <li>Corrupt cluster: the states differ and no majority agrees. All members refuse requests until an operator has
  *       removed enough of them for a majority to agree.
- *   <li>Lost: a recovery or restore has continued the cluster without this member, which refuses requests for good.
+ *   <li>Lost: a recovery or restore has continued the cluster without this member, which refuses all requests.
  * </ul>
  */
 public final class StateIntegrity {
