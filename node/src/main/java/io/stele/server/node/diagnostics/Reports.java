@@ -148,7 +148,8 @@ public final class Reports {
         } else if (quorum.problem() != null) {
             errors.add("stele: " + quorum.problem());
         }
-        if (!raft.isLed() && !raft.isLeader()) {
+        boolean isOutage = quorum.problem() != null || quorum.surveyFinding() != null || state.lostReason() != null;
+        if (isOutage && !raft.isLed() && !raft.isLeader()) {
             errors.add("stele: " + survivor.describe());
         }
         if (quorum.surveyFinding() != null) {
