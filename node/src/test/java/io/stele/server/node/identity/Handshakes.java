@@ -104,7 +104,8 @@ final class Handshakes {
 
     /** For the checks: the member has seen the peer in service, and is expected to notice if that is forgotten. */
     static void witness(Host self, Host peer) {
-        if (!peer.hasPeriod) {
+        boolean awaitsWitness = peer.forgot != 0 && !peer.isUnwitnessed;
+        if (!peer.hasPeriod && !awaitsWitness) {
             peer.hasPeriod = true;
             peer.disk.period = ++peer.periodCount;
         }
