@@ -36,10 +36,10 @@ fi
 case $version in
     0.1.0) release_commit=112e981 feature_level=1 ctl_module=client modules=gateway,client ;;
     0.2.0) release_commit=923eb1b feature_level=2 ctl_module=ctl modules=gateway,ctl,testkit ;;
-    0.3.0) release_commit=78574eee feature_level=3 ctl_module=ctl modules=gateway,ctl,testkit${libraries:+,$libraries} ;;
-    0.4.0) release_commit=b86ab195 feature_level=3 ctl_module=ctl modules=gateway,ctl,testkit${libraries:+,$libraries} ;;
-    0.5.0) release_commit=b4a10090 feature_level=3 ctl_module=ctl modules=gateway,ctl,testkit${libraries:+,$libraries} ;;
-    0.6.0) release_commit=d09baa45 feature_level=4 ctl_module=ctl modules=gateway,ctl,testkit${libraries:+,$libraries} ;;
+    0.3.0) release_commit=78574eee feature_level=3 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
+    0.4.0) release_commit=b86ab195 feature_level=3 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
+    0.5.0) release_commit=b4a10090 feature_level=3 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
+    0.6.0) release_commit=d09baa45 feature_level=4 ctl_module=ctl modules=gateway,ctl,:stele-testkit${libraries:+,$libraries} ;;
     *) fail_usage "'$version' is not a release" ;;
 esac
 if [[ -z $release ]]; then need git mvn; fi
