@@ -80,6 +80,14 @@
       `fragment`: more of the last revision in the frame are to come for these watches, until a frame without the flag
       (which may be empty), or one that begins with a later revision, ends it. A client that needs whole revisions waits for that.
 
+  LINEARIZABLE READS IN ONE ROUND TRIP (version 4). After a read has begun, the client probes the member that it reads
+  from, the leader, and enough voters for a quorum. io.stele.transport.ReadQuorum decides whether the result stands.
+
+      | ProbeRequest                                   ====> |   answered before the next request is looked at
+      | RangeRequest{serializable, committed}          ====> |   so it reads at that probe's commitIndex, or later
+      | <====  ProbeReply{raftTerm, commitIndex, voters}     |
+      | <====  RangeReply KeyValue                           |
+
   TIMINGS. When a request has the flag `timings`, one Timings message ends the last frame of its reply, unless that is an
   ErrorReply. It describes the member that executed the request: for writes the leader, even if they were forwarded.
   Only a long reply that a follower has completed from its own history describes that follower.
@@ -300,6 +308,7 @@
             <choice name="keysOnly" description="Leave out the values">0</choice>
             <choice name="countOnly" description="Only count: no pairs">1</choice>
             <choice name="serializable" description="Answer from this member alone; may be stale">2</choice>
+            <choice name="committed" sinceVersion="4" description="With serializable: first apply the commit index that the member has now">3</choice>
             <choice name="timings" description="End the reply with Timings">7</choice>
         </set>
         <set name="SelectFlags" encodingType="uint8" description="Options of a label query">
@@ -385,6 +394,9 @@
         <field name="correlationId" id="1" type="int64" description="Chosen by the client"/>
     </sbe:message>
 
+    <sbe:message name="ProbeRequest" id="9" semanticType="REQUEST" sinceVersion="4" description="Asks for the member's term and commit index; answered by the network layer">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client"/>
+    </sbe:message>
     <sbe:message name="OpenSessionRequest" id="6" semanticType="REQUEST" description="Opens a session for exactly-once writes">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="nonce" id="2" type="int64" description="A random number"/>
@@ -730,6 +742,17 @@
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="0"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
+    </sbe:message>
+    <sbe:message name="ProbeReply" id="109" semanticType="REPLY" sinceVersion="4" description="The member's Raft state at one moment after the request arrived">
+        <field name="correlationId" id="1" type="int64" description="The request's"/>
+        <field name="revision" id="2" type="int64" description="Newest revision"/>
+        <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
+        <field name="flags" id="4" type="ReplyFlags" description="None"/>
+        <field name="memberId" id="5" type="int64" description="Member that replies"/>
+        <field name="origin" id="6" type="int64" description="ID of its cluster origin; 0 for the legacy origin"/>
+        <field name="commitIndex" id="7" type="int64" description="Its commit index"/>
+        <field name="confirms" id="8" type="uint8" description="1: its term and its commit index count; 0: it may be rolled back, or does not serve"/>
+        <data name="voters" id="9" type="varBytes" description="An int64 for each voter, from a leader that has committed in its term, outside a joint configuration; else empty"/>
     </sbe:message>
     <sbe:message name="OpenSessionReply" id="106" semanticType="REPLY" description="The session is open">
         <field name="correlationId" id="1" type="int64" description="The request's"/>

@@ -34,6 +34,7 @@ import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionRequestEncoder;
 import io.stele.transport.codec.PingRequestEncoder;
+import io.stele.transport.codec.ProbeRequestEncoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -195,6 +196,11 @@ final class PermissionMatrixTest {
         WatchRequest watch = (WatchRequest) V3Calls.request("Watch", "create_request{key:'k/a'}");
         return List.of(
                 fixed(Role.ANONYMOUS, Status.Code.OK, PingRequestEncoder.TEMPLATE_ID, PingRequestEncoder.BLOCK_LENGTH),
+                fixed(
+                        Role.ANONYMOUS,
+                        Status.Code.OK,
+                        ProbeRequestEncoder.TEMPLATE_ID,
+                        ProbeRequestEncoder.BLOCK_LENGTH),
                 fixed(
                         Role.ANONYMOUS,
                         Status.Code.UNIMPLEMENTED,

@@ -34,6 +34,7 @@ import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.NoOperationDecoder;
 import io.stele.transport.codec.PingRequestDecoder;
+import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.TokenRequestDecoder;
 import java.util.List;
 import java.util.Random;
@@ -53,7 +54,9 @@ class FeatureLevelTest {
         for (int id = 0; id <= MessageTable.TEMPLATE_ID_MAX; id++) {
             MessageTable.Kind kind = MessageTable.kind(id);
             boolean isInternal = kind == MessageTable.Kind.INTERNAL;
-            boolean hasNoHandler = id == PingRequestDecoder.TEMPLATE_ID || id == NoOperationDecoder.TEMPLATE_ID;
+            boolean hasNoHandler = id == PingRequestDecoder.TEMPLATE_ID
+                    || id == ProbeRequestDecoder.TEMPLATE_ID
+                    || id == NoOperationDecoder.TEMPLATE_ID;
             RequestType row = RequestType.of(id);
             assertEquals((kind.isClientRequest() || isInternal) && !hasNoHandler, row != null, MessageTable.name(id));
             if (row != null) {
