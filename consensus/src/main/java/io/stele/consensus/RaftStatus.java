@@ -63,6 +63,22 @@ public interface RaftStatus {
     /** False if this member leads, and every quorum includes a voter whose disk was full at its last report. */
     boolean hasQuorumWithSpace(boolean hasOwnSpace);
 
+    /**
+     * Whether this member's term may confirm a read: this process leads that term, or has heard from its leader. A term
+     * that was only loaded from disk may be that of an old image.
+     */
+    default boolean confirmsReads() {
+        return leaderId() != 0;
+    }
+
+    /**
+     * The configuration of which a majority of {@link Membership#voters()} confirms {@link #commitIndex()} as a read
+     * index. Null unless this member leads, has committed an entry of its term, and is outside a joint configuration.
+     */
+    default Membership readVoters() {
+        return hasCommittedInTerm() && !membership().isJoint() ? membership() : null;
+    }
+
     default boolean isLeader() {
         return role() == Role.LEADER;
     }
