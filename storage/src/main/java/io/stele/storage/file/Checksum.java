@@ -22,6 +22,11 @@ public final class Checksum {
 
     public int compute(DirectBuffer buffer, int offset, int length) {
         crc.reset();
+        return extend(buffer, offset, length);
+    }
+
+    /** The checksum of the last result's bytes followed by these. */
+    public int extend(DirectBuffer buffer, int offset, int length) {
         update(buffer, offset, length);
         return (int) crc.getValue();
     }

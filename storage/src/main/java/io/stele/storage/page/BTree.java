@@ -307,6 +307,18 @@ public final class BTree {
                 && copy.add(b, ValueReference.offset(b, p, path.indexes[leaf]), head, targetOffset);
     }
 
+    /** Whether that value lies in an extent; if so, its place. The value is not read. */
+    public boolean foundPlace(ExtentPlace into) {
+        int leaf = path.leaf();
+        UnsafeBuffer b = path.buffers[leaf];
+        int p = path.offsets[leaf];
+        boolean isExtent = Page.isExtent(b, p, path.indexes[leaf]);
+        if (isExtent) {
+            extents.shared().locate(b, ValueReference.offset(b, p, path.indexes[leaf]), into);
+        }
+        return isExtent;
+    }
+
     /** The length of that value, which is not read. */
     public int foundValueLength() {
         int leaf = path.leaf();

@@ -24,6 +24,7 @@ final class Extents {
     private final Epochs epochs;
     private final ValueWriter writer;
     private final ValueConverter converter;
+    private final SharedExtents shared;
     private final int lengthMax;
 
     private boolean isInUse;
@@ -46,12 +47,17 @@ final class Extents {
         this.epochs = epochs;
         this.lengthMax = lengthMax;
         writer = new ValueWriter(file, new WriteQueue(file), values::isFree, lengthMax);
+        shared = new SharedExtents(file, pages, writer, values.grace());
         converter = new ValueConverter(space, this::find, file.meta().hasUnconvertedValues);
         isInUse = file.meta().hasExtents;
     }
 
     ValueWriter writer() {
         return writer;
+    }
+
+    SharedExtents shared() {
+        return shared;
     }
 
     ValueConverter converter() {
@@ -108,6 +114,9 @@ final class Extents {
         int length = value.length();
         epochs.noteAllocation();
         movedCount += written.isReclaiming() ? 1 : 0;
+        if (written.isReclaiming()) {
+            shared.onMoved();
+        }
         values.take(position, length, space);
         try {
             writer.write(position, value);

@@ -141,6 +141,7 @@ public final class PageStore implements AutoCloseable {
     /** Closes without a checkpoint. Waits for a step of the writer thread, whose later calls do nothing. */
     @Override
     public void close() {
+        extents.shared().close();
         valueWriter.queue().close();
         space.close();
         file.close();
@@ -344,6 +345,11 @@ public final class PageStore implements AutoCloseable {
     /** A probe of the current state. */
     public CacheProbe newProbe() {
         return new CacheProbe(pages);
+    }
+
+    /** Any thread. */
+    public SharedExtents sharedExtents() {
+        return extents.shared();
     }
 
     public PageCachePolicy pageCache() {

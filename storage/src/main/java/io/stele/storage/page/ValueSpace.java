@@ -6,6 +6,7 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.checkpoint.FreeMap;
 import io.stele.storage.page.space.BlockMap;
 import io.stele.storage.page.space.FreedRanges;
+import io.stele.storage.page.space.GracePeriods;
 import io.stele.storage.page.space.MaxTree;
 import io.stele.storage.page.space.ValueRegion;
 import java.util.Arrays;
@@ -29,7 +30,8 @@ final class ValueSpace {
     private final int unitBytes;
     private final int regionUnits;
     private final MaxTree longestFree = new MaxTree();
-    private final FreedRanges freed = new FreedRanges(this::release);
+    private final GracePeriods grace = new GracePeriods(this::release);
+    private final FreedRanges freed = new FreedRanges(grace::free);
     /** Null where a region has never held values. */
     private ValueRegion[] regions = new ValueRegion[0];
 
@@ -70,9 +72,9 @@ final class ValueSpace {
         return liveUnits * unitBytes;
     }
 
-    /** Bytes that only frozen states refer to. */
+    /** Bytes that only frozen states or readers refer to. */
     long awaitingBytes() {
-        return freed.count() * unitBytes;
+        return (freed.count() + grace.count()) * unitBytes;
     }
 
     long freeBytes() {
@@ -127,7 +129,7 @@ final class ValueSpace {
         regions[(int) (position / regionBytes)].unlink(unitIn(position), count);
         liveUnits -= count;
         if (bornEpoch == epochs.current()) {
-            release(position / unitBytes, count);
+            grace.free(position / unitBytes, count);
         } else {
             freed.add(position / unitBytes, count, bornEpoch, epochs.current());
         }
@@ -135,7 +137,12 @@ final class ValueSpace {
 
     /** See {@link FreedRanges#release}. */
     void releaseFreed(long[] frozen, int frozenCount) {
+        grace.release();
         freed.release(frozen, frozenCount);
+    }
+
+    GracePeriods grace() {
+        return grace;
     }
 
     /** Whether no state refers to this range, which lies in a region that holds values. */

@@ -221,6 +221,9 @@ public final class StateStore implements StateView, AutoCloseable {
     /** Ends the waits for disk reads that have ended. Call once a duty cycle, before anything reads the state. */
     public void pollDiskReads(long nowNs, long activeNs) {
         store.pageCache().poll(nowNs, activeNs);
+        if (!isFenced()) {
+            store.sharedExtents().poll();
+        }
     }
 
     /** Applies the next committed entry. {@code reply} is null if no client of this member waits for it. */

@@ -405,6 +405,11 @@ public final class Pages {
         }
     }
 
+    /** Whether an extent's blocks were written or read since the store was opened. */
+    public boolean wasReadable(long position, int length) {
+        return verified.containsAll((int) (position >> blockShift), blocksOfExtent(position, length));
+    }
+
     /** Whether a range of extents can be read without waiting for the disk. */
     public boolean isCached(long position, int length) {
         return file.isCached((int) (position >> blockShift), blocksOfExtent(position, length));

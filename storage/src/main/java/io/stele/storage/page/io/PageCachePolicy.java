@@ -140,10 +140,17 @@ public final class PageCachePolicy {
         long count = reads.hasReaders() ? file.blockingReads() : 0;
         if (count != blockingReads) {
             blockingReads = count;
+            onWaited();
+        }
+        return isCold();
+    }
+
+    /** A thread that uses the mapping has waited for the disk. */
+    public void onWaited() {
+        if (reads.hasReaders()) {
             generation++;
             onMiss();
         }
-        return isCold();
     }
 
     public void onMiss() {

@@ -46,7 +46,9 @@ public final class PageFile implements AutoCloseable {
     private final int stepsPerRegion;
     private final boolean toWrite;
     private final MetaPage meta;
-    private MappedRegion[] regions = new MappedRegion[0];
+    /** Replaced under the monitor, and never changed. */
+    private volatile MappedRegion[] regions = new MappedRegion[0];
+
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
     /** Windows by first region, the longest last. A shorter one stays, because a reader may still be using it. */
     private final TreeMap<Integer, ArrayDeque<MappedRegion>> windows = new TreeMap<>();
@@ -310,7 +312,7 @@ public final class PageFile implements AutoCloseable {
     }
 
     /** See {@link StoredFile#blockingReads}. */
-    long blockingReads() {
+    public long blockingReads() {
         return file.blockingReads();
     }
 
@@ -327,10 +329,7 @@ public final class PageFile implements AutoCloseable {
     /** Whether blocks that lie in the file can be used without waiting for the disk. */
     public boolean isCached(int block, int count) {
         for (int at = block, end = block + count; at < end; ) {
-            MappedRegion region;
-            synchronized (this) {
-                region = regions[at / regionBlocks];
-            }
+            MappedRegion region = regions[at / regionBlocks];
             int inRegion = Math.min(end - at, regionBlocks - at % regionBlocks);
             if (!region.isCached(at % regionBlocks * meta.blockBytes, inRegion * meta.blockBytes)) {
                 return false;
@@ -338,6 +337,16 @@ public final class PageFile implements AutoCloseable {
             at += inRegion;
         }
         return true;
+    }
+
+    public boolean isCachedAt(long position, int length) {
+        int block = (int) (position / meta.blockBytes);
+        return isCached(block, (int) ((position + length - 1) / meta.blockBytes) + 1 - block);
+    }
+
+    /** The mapping of a region that is in use. Any thread. */
+    public DirectBuffer buffer(int region) {
+        return regions[region].buffer();
     }
 
     /** See {@link StoredFile#prefetch}. */

@@ -105,12 +105,31 @@ public final class ValueWriter {
 
     /** Points at the extent if it has not been written yet. Valid until the next {@link #write}. */
     public boolean read(long position, int length, Slice into) {
-        boolean isOpen = position >= base && position < base + end - begin;
-        int offset = isOpen ? begin + (int) (position - base) : queue.find(position);
+        int offset = isInOpenBatch(position) ? begin + (int) (position - base) : queue.find(position);
         if (offset >= 0) {
             into.wrap(ring, offset, length);
         }
         return offset >= 0;
+    }
+
+    /** The file has the extent at this position once {@link WriteQueue#writtenCount} has reached the result. */
+    public long writeCountFor(long position) {
+        if (isInOpenBatch(position)) {
+            return queue.addedCount() + 1;
+        }
+        return queue.find(position) < 0 ? 0 : queue.addedCount();
+    }
+
+    private boolean isInOpenBatch(long position) {
+        return position >= base && position < base + end - begin;
+    }
+
+    /** Has the writer thread write all values now, however few they are. */
+    public void writeSoon() {
+        flush();
+        if (wakeWriter != null) {
+            wakeWriter.run();
+        }
     }
 
     /** Discards the bytes destined for this range, which has been freed and may now take pages. */
