@@ -24,10 +24,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member repairs damage in its page file, and an operator replaces members at their old addresses. */
+/**
+ * A member repairs damage in its page file, and an operator replaces members at their old addresses. On a busy host the
+ * leader can change at any time, which may fail a write. So the tests repeat their writes, which are idempotent.
+ */
 @Tag("slow")
 final class MemberRepairTest {
     private static final String BALANCE = "balance=1000";
+    private static final String THREE_VOTERS = "(?:^.*, started, .*, false\n){3}";
 
     @TempDir
     private Path work;
@@ -46,7 +50,8 @@ final class MemberRepairTest {
         start(1);
         readDamagedValue();
         assertEquals(70, processes.get(0).awaitExit());
-        assertPrints("failed its checksum", log());
+        // The text depends on whether the read or the scrub comes first.
+        assertPrints("stopping: .*(failed its checksum|does not match the checksum)", log());
     }
 
     @Test
@@ -67,7 +72,9 @@ final class MemberRepairTest {
         int leader = leader();
         int dead = (leader + 2) % 3;
         processes.get(dead).pause(true);
-        assertPrints("unhealthy cluster", at(leader, "member", "replace", cluster.name((leader + 1) % 3)));
+        int asked = leader;
+        awaitOutput("unhealthy cluster", () -> at(asked, "member", "replace", cluster.name((asked + 1) % 3)));
+        awaitOutput(THREE_VOTERS, () -> at(asked, "member", "list"));
         processes.get(dead).kill();
         replace(dead, (leader + 1) % 3, leader);
 
@@ -84,19 +91,19 @@ final class MemberRepairTest {
         assertEquals(command, replacementCommand(member, witness));
         processes.get(member).awaitExit();
         String written = "without " + processes.get(member).pid();
-        assertPrints("^OK", at(witness, "put", "meanwhile", written));
+        awaitOutput("^OK", () -> at(witness, "put", "meanwhile", written));
 
         List<String> flags = Stream.of(command.split(" ", -1))
                 .map(flag -> flag.replace("--data-dir=", "--data-dir=" + work + "/"))
                 .toList();
         processes.set(member, new ServerProcess(STELE, flags, Files.createTempFile(work, "replacement", ".log")));
-        awaitOutput("(?:^.*, started, .*, false\n){3}", () -> at(witness, "member", "list"));
+        awaitOutput(THREE_VOTERS, () -> at(witness, "member", "list"));
         processes.get(member).awaitReadyNs();
         assertPrints(written, at(member, "get", "meanwhile"));
     }
 
     private String replacementCommand(int member, int asked) throws Exception {
-        return assertPrints("^ *stele (--.*)$", at(asked, "member", "replace", cluster.name(member)))
+        return awaitOutput("^ *stele (--.*)$", () -> at(asked, "member", "replace", cluster.name(member)))
                 .group(1);
     }
 
@@ -109,7 +116,7 @@ final class MemberRepairTest {
     }
 
     private void readDamagedValue() throws Exception {
-        assertPrints("^OK", at(0, "put", "account", BALANCE));
+        awaitOutput("^OK", () -> at(0, "put", "account", BALANCE));
         assertPrints(BALANCE, at(0, "get", "account"));
         damage();
         String answer = at(0, "get", "account", "--dial-timeout=3s", "--command-timeout=3s");
