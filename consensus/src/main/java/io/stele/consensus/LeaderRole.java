@@ -83,9 +83,12 @@ final class LeaderRole {
     // Requests from the node
 
     long propose(byte type, DirectBuffer payload, int offset, int length) {
-        if (transfer.isUnderWay()) {
-            return ProposeResult.TRANSFERRING;
-        }
+        return transfer.isUnderWay()
+                ? ProposeResult.TRANSFERRING
+                : proposeDespiteTransfer(type, payload, offset, length);
+    }
+
+    long proposeDespiteTransfer(byte type, DirectBuffer payload, int offset, int length) {
         if (!window.hasCapacityFor(length) || !log.hasCapacityFor(length)) {
             return ProposeResult.OVERLOADED;
         }
@@ -256,6 +259,7 @@ final class LeaderRole {
             }
             member.leaderPriority(message.ineligible() ? -1 : message.leaderPriority());
             onEligibility(member, !message.ineligible());
+            transfer.onHeartbeatReply(member);
             confirmReads();
         }
     }

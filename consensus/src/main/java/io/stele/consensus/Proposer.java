@@ -8,6 +8,9 @@ public interface Proposer extends RaftStatus {
     /** Appends an entry on the leader; the payload is copied. Returns its index, or one of {@link ProposeResult}. */
     long propose(byte type, DirectBuffer payload, int offset, int length);
 
+    /** Like {@link #propose}, but also during a transfer. A target that campaigns without the entry may lose. */
+    long proposeDespiteTransfer(byte type, DirectBuffer payload, int offset, int length);
+
     /** Proposes a membership change; it becomes active when its entry is committed. Returns like {@link #propose}. */
     long proposeMembership(MembershipChange change);
 

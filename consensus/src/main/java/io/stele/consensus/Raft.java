@@ -123,6 +123,14 @@ public final class Raft implements Leadership, Proposer {
         return isLeader() ? leader.propose(type, payload, offset, length) : notLeader();
     }
 
+    @Override
+    public long proposeDespiteTransfer(byte type, DirectBuffer payload, int offset, int length) {
+        long result = propose(type, payload, offset, length);
+        return result == ProposeResult.TRANSFERRING
+                ? leader.proposeDespiteTransfer(type, payload, offset, length)
+                : result;
+    }
+
     private long notLeader() {
         return state.leaderId() == 0 ? ProposeResult.NO_LEADER : ProposeResult.NOT_LEADER;
     }

@@ -47,15 +47,23 @@ final class Transfer {
 
     /** Tells the target to campaign once it has the whole log, and all of that is committed. */
     void advance(ProgressTable progress) {
-        if (target != 0
-                && !hasSentCampaignNow
-                && log.committed() == log.lastIndex()
-                && progress.get(target).match() == log.lastIndex()) {
+        if (target != 0 && !hasSentCampaignNow && mayCampaign(progress.get(target))) {
             hasSentCampaignNow = true;
             elapsed = 0;
             timeoutTicks = pace.replyTimeoutTicks(progress.get(target));
             raft.send(MessageType.CAMPAIGN_NOW, target);
         }
+    }
+
+    /** A target that still answers in this term has missed the request to campaign, or could not follow it yet. */
+    void onHeartbeatReply(Progress member) {
+        if (hasSentCampaignNow && member.memberId() == target && mayCampaign(member)) {
+            raft.send(MessageType.CAMPAIGN_NOW, target);
+        }
+    }
+
+    private boolean mayCampaign(Progress member) {
+        return log.committed() == log.lastIndex() && member.match() == log.lastIndex();
     }
 
     void tick() {

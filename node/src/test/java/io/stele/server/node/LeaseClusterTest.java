@@ -18,9 +18,12 @@ import io.stele.transport.codec.LeaseKeepAliveReplyDecoder;
 import io.stele.transport.codec.LeaseRevokeReplyDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -72,6 +75,55 @@ class LeaseClusterTest {
         cluster.rounds(2200);
         assertEquals(-1, timeToLive(follower, 7));
         assertEquals(0, keepAlive(follower, 7));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldExpireALeaseDuringALongTransfer(boolean hasTargetCaughtUp) {
+        start(3);
+        cluster.rounds(500);
+        cluster.members.forEach(member -> member.fsyncNs = 700_000_000);
+        for (int i = 0; i < 4; i++) {
+            put(cluster.leader(), "slow", 0); // the transfer's timeout follows these fsyncs
+        }
+        Member leader = cluster.leader();
+        Member target = cluster.follower();
+        grant(leader, 7, 2);
+        cluster.rounds(1500);
+        target.pausedUntilNs = Long.MAX_VALUE;
+        if (!hasTargetCaughtUp) {
+            put(leader, "a", 7);
+        }
+        long lastIndex = leader.node.raft().lastIndex();
+        leader.send(buffer, codec.moveLeader(target.id()).withId(1));
+        cluster.until("the transfer", leader.node.raft()::isTransferring);
+
+        cluster.until("the expiry", () -> leader.node.raft().lastIndex() > lastIndex);
+        assertTrue(leader.node.raft().isTransferring(), "the expiry has waited for the transfer's timeout");
+        cluster.until("the lease's end", () -> leader.machine().leases().count() == 0);
+    }
+
+    @Test
+    void shouldCompleteATransferWhoseRequestToCampaignWasLost() {
+        AtomicBoolean isLossy = new AtomicBoolean();
+        cluster = new SimCluster(3, new SimPeerFaults() {
+            @Override
+            public long delayNs(long from, long to, StreamKind streamKind, int length) {
+                return isLossy.get() ? -1 : 0;
+            }
+        });
+        Member leader = cluster.leader();
+        Member target = cluster.follower();
+        cluster.rounds(500);
+
+        isLossy.set(true);
+        leader.send(buffer, codec.moveLeader(target.id()).withId(1));
+        cluster.until("the transfer", leader.node.raft()::isTransferring);
+        cluster.rounds(2);
+        isLossy.set(false);
+
+        cluster.until("the transfer's end", () -> !leader.node.raft().isTransferring());
+        assertEquals(target.id(), leader.node.raft().leaderId());
     }
 
     @Test

@@ -248,7 +248,8 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         int slot = timers.firstDue();
         while (slot != LeaseTimers.NONE && expiringCount < EXPIRING_MAX && refused < REFUSED_MAX && mayExpire()) {
             long overdueMs = clock.nowMs() - timers.deadlineMs(slot);
-            if (hasKeepAliveFromBefore.test(polledNs - TimeUnit.MILLISECONDS.toNanos(overdueMs - 1))) {
+            if (awaitsTransfer(overdueMs)
+                    || hasKeepAliveFromBefore.test(polledNs - TimeUnit.MILLISECONDS.toNanos(overdueMs - 1))) {
                 break;
             }
             if (propose(slot)) {
@@ -263,6 +264,14 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
             slot = timers.firstDue();
         }
         return count;
+    }
+
+    /**
+     * A new entry can make a successor lose, but a transfer's timeout follows the disks and can be many TTLs. So an
+     * expiry waits for an election timeout, as after a leader change, and for one second, which is the unit of TTLs.
+     */
+    private boolean awaitsTransfer(long overdueMs) {
+        return raft.isTransferring() && overdueMs < graceMs + TimeUnit.SECONDS.toMillis(1);
     }
 
     /** No lease expires while the state may be corrupt. */

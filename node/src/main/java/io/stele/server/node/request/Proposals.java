@@ -194,6 +194,9 @@ final class Proposals {
     }
 
     private long append(Envelope request) {
+        if (request.type() == RequestType.LEASE_EXPIRE) { // the lease keeper decides how long it waits for a transfer
+            return raft.proposeDespiteTransfer(Entry.COMMAND, request.buffer(), request.offset(), request.length());
+        }
         boolean hasPrincipal = needsPrincipal(request);
         boolean isGrant = request.type() == RequestType.LEASE_GRANT;
         if (!hasPrincipal && !isGrant) {
