@@ -449,6 +449,7 @@ public final class Raft implements Leadership, Proposer {
         return log.term(log.durable());
     }
 
+    @Override
     public long commitTerm() {
         return log.term(log.committed());
     }

@@ -18,6 +18,9 @@ public interface RaftStatus {
 
     long commitIndex();
 
+    /** The term of the entry at the commit index. */
+    long commitTerm();
+
     long appliedIndex();
 
     long durableIndex();
@@ -64,11 +67,12 @@ public interface RaftStatus {
     boolean hasQuorumWithSpace(boolean hasOwnSpace);
 
     /**
-     * Whether this member's term may confirm a read: this process leads that term, or has heard from its leader. A term
-     * that was only loaded from disk may be that of an old image.
+     * Whether this member's term and commit index may confirm a read. This process must know the term's leader, because
+     * a term that was only loaded from disk may be that of an old image. And its last committed entry must be of that
+     * term, because only then is its committed log sure to be a prefix of the leader's.
      */
     default boolean confirmsReads() {
-        return leaderId() != 0;
+        return leaderId() != 0 && commitTerm() == term();
     }
 
     /**
