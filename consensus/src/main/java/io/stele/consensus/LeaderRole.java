@@ -4,6 +4,7 @@ import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.RaftLog;
 import io.stele.consensus.progress.Progress;
 import io.stele.consensus.progress.ProgressTable;
+import io.stele.consensus.quorum.Quorum;
 import io.stele.membership.MembershipChange;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
@@ -109,6 +110,18 @@ final class LeaderRole {
         }
     }
 
+    /**
+     * A follower makes its request after its reads began, and in this term. So for those reads, and for no others, the
+     * request proves what a heartbeat reply would, however late it arrives.
+     */
+    private void onFollowerRead(long attempt, long followerId) {
+        if (hasCommittedInTerm() && Quorum.isPair(raft.membership(), config.memberId(), followerId)) {
+            raft.outbox().confirmRead(attempt, followerId, log.committed());
+        } else {
+            requestRead(attempt, followerId);
+        }
+    }
+
     void transferTo(long target) {
         Progress member = progress.get(target);
         if (member != null && !member.isLearner() && target != config.memberId()) {
@@ -140,7 +153,7 @@ final class LeaderRole {
         switch (message.type()) {
             case APPEND_REPLY -> onAppendReply(message);
             case HEARTBEAT_REPLY -> onHeartbeatReply(message);
-            case READ -> requestRead(message.readAttempt(), message.from());
+            case READ -> onFollowerRead(message.readAttempt(), message.from());
             case TRANSFER -> transferTo(message.transferTarget());
             default -> throw new IllegalStateException("not a message for the leader: " + message);
         }

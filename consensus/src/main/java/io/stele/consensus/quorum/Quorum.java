@@ -1,5 +1,7 @@
 package io.stele.consensus.quorum;
 
+import io.stele.membership.Membership;
+
 /**
  * The arithmetic of majorities, and of two majorities at once while a membership change is under way.
  *
@@ -38,6 +40,14 @@ public final class Quorum {
             return incoming;
         }
         return incoming == VoteResult.LOST || outgoing == VoteResult.LOST ? VoteResult.LOST : VoteResult.PENDING;
+    }
+
+    /** Whether two different members include a majority of each half. Either may be without a vote. */
+    public static boolean isPair(Membership membership, long first, long second) {
+        assert first != second;
+        int incoming = (membership.isIncomingVoter(first) ? 1 : 0) + (membership.isIncomingVoter(second) ? 1 : 0);
+        int outgoing = (membership.isOutgoingVoter(first) ? 1 : 0) + (membership.isOutgoingVoter(second) ? 1 : 0);
+        return incoming >= majority(membership.voterCount()) && outgoing >= majority(membership.outgoingVoterCount());
     }
 
     /** The size of a majority; 0 if there are no voters. */
