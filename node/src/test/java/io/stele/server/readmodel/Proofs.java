@@ -1,0 +1,127 @@
+package io.stele.server.readmodel;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.consensus.quorum.Quorum;
+import io.stele.membership.Membership;
+import io.stele.transport.ReadQuorum;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Lists the combinations of views on which the product's rules let a read stand. A flaw falsifies their input. */
+final class Proofs {
+    /** A quorum of the largest scenario. */
+    private static final int ANSWERS_MAX = 3;
+
+    /** A read that may see no more than {@code readIndex} entries stands on the views with these numbers. */
+    record Proof(int readIndex, List<Integer> views) {}
+
+    private record Answer(long id, long origin, long term, long commit, boolean confirms, UnsafeBuffer voters) {}
+
+    private final Scenario scenario;
+    private final Flaw flaw;
+    private final List<View> views;
+    private final List<Answer> answers;
+    private final ReadQuorum rule = new ReadQuorum();
+    private final int[] chosen = new int[ANSWERS_MAX];
+    private final int[] handles = new int[ANSWERS_MAX];
+    private final List<Proof> proofs = new ArrayList<>();
+
+    private Proofs(Scenario scenario, Flaw flaw, List<View> views) {
+        this.scenario = scenario;
+        this.flaw = flaw;
+        this.views = views;
+        answers = views.stream().map(this::answer).toList();
+    }
+
+    /** Tries every choice of answers, with repetitions, and each of them as the reading member's. */
+    static List<Proof> ofClients(Scenario scenario, Flaw flaw, List<View> views) {
+        Proofs all = new Proofs(scenario, flaw, views);
+        all.extend(0);
+        return all.proofs.stream().distinct().toList();
+    }
+
+    /** A follower's request reaches only a leader of its own term and origin. */
+    static List<Proof> ofFollowers(Scenario scenario, Flaw flaw, List<View> views) {
+        List<Proof> proofs = new ArrayList<>();
+        for (View leader : views) {
+            Membership voters = scenario.configurations.get(leader.configuration());
+            boolean isReady = flaw == Flaw.NEW_LEADER_SKIPS_ROUND ? leader.leads() : leader.hasCommittedInTerm();
+            for (View follower : views) {
+                if (isReady
+                        && follower.status() == Member.Status.FOLLOWER
+                        && follower.term() == leader.term()
+                        && follower.id() != leader.id()
+                        && (flaw == Flaw.ANY_FOLLOWER_SKIPS_ROUND
+                                || Quorum.isPair(voters, leader.id(), follower.id()))) {
+                    int readIndex = Math.max(leader.commit(), follower.commit());
+                    proofs.add(new Proof(readIndex, List.of(views.indexOf(follower), views.indexOf(leader))));
+                }
+            }
+        }
+        return proofs;
+    }
+
+    private void extend(int count) {
+        rule.reset();
+        for (int i = 0; i < count; i++) {
+            Answer answer = answers.get(chosen[i]);
+            long id = flaw == Flaw.MEMBER_COUNTS_TWICE ? i + 1L : answer.id;
+            handles[i] = rule.add(id, answer.origin, answer.term, answer.commit, answer.confirms, answer.voters);
+        }
+        for (int i = 0; i < count; i++) {
+            if (rule.verdict(handles[i]) == ReadQuorum.Verdict.STANDS) {
+                View reader = views.get(chosen[i]);
+                proofs.add(new Proof(
+                        reader.hasOtherData() ? 0 : reader.commit(),
+                        Arrays.stream(chosen, 0, count).boxed().toList()));
+            }
+        }
+        for (int view = count == 0 ? 0 : chosen[count - 1]; view < views.size() && count < ANSWERS_MAX; view++) {
+            chosen[count] = view;
+            extend(count + 1);
+        }
+    }
+
+    private Answer answer(View view) {
+        RaftStatus raft = view.raft(scenario);
+        Membership membership = voters(view, raft);
+        long[] ids = membership == null ? new long[0] : membership.voters();
+        UnsafeBuffer voters = new UnsafeBuffer(new byte[ids.length * Long.BYTES]);
+        for (int i = 0; i < ids.length; i++) {
+            voters.putLong(i * Long.BYTES, ids[i], ByteOrder.LITTLE_ENDIAN);
+        }
+        boolean isRemoved = membership != null && !membership.isVoter(view.id());
+        return new Answer(
+                flaw == Flaw.REMOVED_LEADER_COUNTS && isRemoved ? ids[0] : view.id(),
+                flaw == Flaw.ANY_ORIGIN_COUNTS ? 1 : view.origin(),
+                flaw == Flaw.ANY_TERM_COUNTS ? 1 : view.term(),
+                flaw == Flaw.READER_MAY_LAG ? 1 : view.commit(),
+                confirms(view, raft),
+                voters);
+    }
+
+    private boolean confirms(View view, RaftStatus raft) {
+        if (flaw == Flaw.EARLIER_COMMIT_COUNTS || flaw == Flaw.LEADER_NEED_NOT_HAVE_COMMITTED) {
+            return view.hasLeader();
+        }
+        return flaw == Flaw.STORED_TERM_COUNTS ? view.isCommitOfTerm() : raft.confirmsReads();
+    }
+
+    private Membership voters(View view, RaftStatus raft) {
+        if (flaw == null || !view.leads()) {
+            return raft.readVoters();
+        }
+        if (!view.hasCommittedInTerm()) {
+            return flaw == Flaw.LEADER_NEED_NOT_HAVE_COMMITTED ? raft.membership() : raft.readVoters();
+        }
+        return switch (flaw) {
+            case LEADER_ALONE_SUFFICES -> Membership.ofVoters(view.id());
+            case EARLIER_VOTERS_COUNT -> scenario.configurations.get(0);
+            case INCOMING_VOTERS_SUFFICE -> raft.membership();
+            default -> raft.readVoters();
+        };
+    }
+}
