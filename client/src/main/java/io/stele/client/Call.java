@@ -196,6 +196,12 @@ abstract class Call<T> implements ReplyHandler {
             if (TimingsFlag.isSet(request, 0)) {
                 reader.timings(buffer, offset, length);
             }
+            if (isWrite) {
+                long revision = new ContinuationDecoder()
+                        .wrap(buffer, reply.bodyOffset(), reply.blockLength(), reply.version())
+                        .revision();
+                client.writeTrackers.onWritten(request, 0, request.capacity(), revision);
+            }
             T result = decode(reader, reply);
             client.dispatcher.settled(this, false, false);
             finish(result, null);

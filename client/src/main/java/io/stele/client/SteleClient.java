@@ -52,6 +52,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     final Dispatcher dispatcher;
     final Releases releases;
     final UpdateQueues updates = new UpdateQueues();
+    final WriteTrackers writeTrackers;
     private final History history;
     private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
@@ -121,6 +122,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         leaderMonitor = new LeaderMonitor(this, context);
         connector = context.newConnector(new DialerContext().loopCount(context.threadCount));
         networkThreadTest = connector::inNetworkThread;
+        writeTrackers = new WriteTrackers(networkThreadTest);
         connectionSlots = new ConnectionSlot[context.connectionCount];
         dispatcher = new Dispatcher(this, context, connector, connectionSlots);
         for (int i = 0; i < connectionSlots.length; i++) {

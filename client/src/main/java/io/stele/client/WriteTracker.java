@@ -1,0 +1,111 @@
+package io.stele.client;
+
+import io.stele.transport.view.BytesView;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongPredicate;
+/**
+ * The revisions that a local copy of a prefix must reach to show its own client's writes, as {@code PrefixCache} does.
+ * A write is recorded before its caller learns that it has succeeded. The revisions may be higher than necessary: a
+ * transaction counts for the keys of both branches. Reading them takes no lock.
+ */
+public final class WriteTracker implements AutoCloseable {
+    /** Keys share this many revisions by their hash, which bounds the memory. */
+    private static final int STRIPE_COUNT = 256;
+
+    private final WriteTrackers trackers;
+    private final byte[] prefix;
+    private final int namespaceLength;
+    private final LongPredicate mayHaveLease;
+    private final AtomicLongArray ofKeys = new AtomicLongArray(STRIPE_COUNT);
+    private final AtomicLong ofRanges = new AtomicLong();
+    private final AtomicLong highest = new AtomicLong();
+
+    private WriteTracker(ClientView client, Bytes relative, LongPredicate mayHaveLease) {
+        this.mayHaveLease = mayHaveLease;
+        trackers = client.lease().owner().writeTrackers;
+        byte[] first = client.kv().storedKey(relative.plus(Bytes.ZERO)).array(); // a key must not be empty
+        prefix = Arrays.copyOf(first, first.length - 1);
+        namespaceLength = prefix.length - relative.length();
+    }
+
+    /**
+     * Records the writes that succeed from now on. After a restore, open a new tracker.
+     *
+     * @param mayHaveLease whether revoking a lease may delete keys of the copy; runs on a network thread
+     */
+    public static WriteTracker open(ClientView client, Bytes prefix, LongPredicate mayHaveLease) {
+        WriteTracker tracker = new WriteTracker(client, prefix, Objects.requireNonNull(mayHaveLease));
+        tracker.trackers.add(tracker);
+        return tracker;
+    }
+
+    /** Returns the revision of the latest write to the prefix, or 0. */
+    public long revision() {
+        return highest.get();
+    }
+
+    /** Returns at least the revision of the latest write to this key. */
+    public long revision(Bytes key) {
+        int hash = 0;
+        for (byte next : key.array()) {
+            hash = 31 * hash + next;
+        }
+        return Math.max(ofRanges.get(), ofKeys.get(Math.floorMod(hash, STRIPE_COUNT)));
+    }
+
+    /** Whether the calling thread may wait for a revision. The client's network threads may not. */
+    public boolean mayWait() {
+        return !trackers.inNetworkThread();
+    }
+
+    @Override
+    public void close() {
+        trackers.remove(this);
+    }
+
+    void onKey(BytesView key, long revision) {
+        if (compareToPrefix(key) == 0) {
+            int hash = 0;
+            for (int i = namespaceLength; i < key.length(); i++) {
+                hash = 31 * hash + key.buffer().getByte(key.offset() + i);
+            }
+            ofKeys.accumulateAndGet(Math.floorMod(hash, STRIPE_COUNT), revision, Math::max);
+            highest.accumulateAndGet(revision, Math::max);
+        }
+    }
+
+    void onRange(BytesView key, BytesView end, long revision) {
+        boolean isOpen = end.length() == 1 && end.buffer().getByte(end.offset()) == 0;
+        if (end.isEmpty()) {
+            onKey(key, revision);
+        } else if (compareToPrefix(key) <= 0 && (isOpen || compareToPrefix(end) >= 0)) {
+            onAnyKey(revision);
+        }
+    }
+
+    void onRevoked(long leaseId, long revision) {
+        if (mayHaveLease.test(leaseId)) {
+            onAnyKey(revision);
+        }
+    }
+
+    private void onAnyKey(long revision) {
+        ofRanges.accumulateAndGet(revision, Math::max);
+        highest.accumulateAndGet(revision, Math::max);
+    }
+
+    /** Whether the key is below, among or above the keys with the prefix. */
+    private int compareToPrefix(BytesView key) {
+        for (int i = 0; i < prefix.length; i++) {
+            int order =
+                    i == key.length() ? -1 : Byte.compareUnsigned(key.buffer().getByte(key.offset() + i), prefix[i]);
+            if (order != 0) {
+                return order;
+            }
+        }
+        return 0;
+    }
+}
