@@ -2,27 +2,33 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
+import io.stele.client.GetOptions;
 import io.stele.client.Watch;
 import io.stele.client.WatchEnd;
 import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import io.stele.client.internal.Unblocked;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Waits for a single event. The result is true after an event, and false after a compaction, which may have hidden one.
- * Completing or cancelling it closes the watch.
+ * Waits for a single event. The result is true after an event, and false if the watch may have missed one: after a
+ * compaction, or when the store changes while the watch has no member. Completing or cancelling it closes the watch.
  */
 final class KeyEvents {
     /** With more standing events than this, {@link #lasting} does not wait out its time. */
     private static final int STANDING_MAX = 64;
+
+    private static final long POLL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private KeyEvents() {}
 
@@ -76,7 +82,22 @@ final class KeyEvents {
             Bytes key,
             WatchOptions options,
             Consumer<List<WatchEvent>> onEvents) {
+        CompletableFuture<Watch> started = new CompletableFuture<>();
         WatchListener listener = new WatchListener() {
+            private AtomicBoolean isDisconnected = new AtomicBoolean();
+
+            @Override
+            public void onDisconnected() {
+                AtomicBoolean outage = new AtomicBoolean(true);
+                isDisconnected = outage;
+                var unused = started.thenAccept(watch -> poll(happened, client, key, watch, outage));
+            }
+
+            @Override
+            public void onReconnected() {
+                isDisconnected.set(false);
+            }
+
             @Override
             public void onEvents(WatchEvents events) {
                 if (!happened.isDone()) {
@@ -95,11 +116,35 @@ final class KeyEvents {
         };
         try {
             Watch watch = client.watch(key, options.withNonBlockingListener(), listener);
+            started.complete(watch);
             var unused = happened.whenComplete((done, failure) -> watch.close());
         } catch (IllegalStateException e) {
             happened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : e);
         }
         return happened;
+    }
+
+    /** Reads can work while watches do not: etcd's proxy keeps all watches on one member, even if that hangs. */
+    private static void poll(
+            CompletableFuture<Boolean> happened,
+            ClientView client,
+            Bytes key,
+            Watch watch,
+            AtomicBoolean isDisconnected) {
+        client.scheduler().after(POLL_NS, () -> {
+            if (isDisconnected.get() && !happened.isDone()) {
+                var unused = Unblocked.call(() -> client.kv().get(key, GetOptions.DEFAULT.withCountOnly()))
+                        .whenComplete((found, failure) -> {
+                            if (failure == null
+                                    && isDisconnected.get()
+                                    && found.header().revision() >= watch.nextRevision()) {
+                                client.scheduler().complete(happened, false);
+                            } else {
+                                poll(happened, client, key, watch, isDisconnected);
+                            }
+                        });
+            }
+        });
     }
 
     /** Completes like the first of the waits. Its end cancels them all. */

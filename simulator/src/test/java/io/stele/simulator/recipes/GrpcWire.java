@@ -44,7 +44,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * One gRPC connection that promises only what etcd and its proxies do. Calls overtake each other in both directions,
  * nothing is deduplicated, lease queries have old revisions, and GOAWAY can come at any call. Half of the connections
- * also behave like {@code etcd grpc-proxy}.
+ * also behave like {@code etcd grpc-proxy}, which has all watches on its first member.
  */
 final class GrpcWire implements SimulatedConnection, Cable {
     private static final Status REFUSED =
@@ -92,6 +92,7 @@ final class GrpcWire implements SimulatedConnection, Cable {
     /** One stream. Each of its directions keeps its order. */
     final class Call<Q, R> extends ClientCall<Q, R> {
         private final MethodDescriptor<Q, R> method;
+        private final int member;
         private Listener<R> listener;
         private long requestNs;
         private long responseNs;
@@ -99,6 +100,7 @@ final class GrpcWire implements SimulatedConnection, Cable {
 
         Call(MethodDescriptor<Q, R> method) {
             this.method = method;
+            member = isProxy && "Watch".equals(method.getBareMethodName()) ? 1 : process.nextMember();
         }
 
         @Override
@@ -169,7 +171,7 @@ final class GrpcWire implements SimulatedConnection, Cable {
             requestNs = Math.max(requestNs, events.now() + latency());
             lastRequestNs = Math.max(lastRequestNs, requestNs);
             events.at(requestNs, () -> {
-                if (server != null) {
+                if (server != null && member != process.hungMember) {
                     arrival.run();
                 }
             });
@@ -201,7 +203,7 @@ final class GrpcWire implements SimulatedConnection, Cable {
             events.at(
                     responseNs,
                     () -> loop.execute(() -> {
-                        if (!isOfStream || calls.contains(this)) {
+                        if (!isOfStream || (calls.contains(this) && member != process.hungMember)) {
                             delivery.run();
                         }
                     }));
@@ -249,7 +251,7 @@ final class GrpcWire implements SimulatedConnection, Cable {
                             .build());
         } else if (request instanceof StatusRequest) {
             call.respond(StatusResponse.newBuilder()
-                    .setHeader(old)
+                    .setHeader(old.toBuilder().setMemberId(call.member))
                     .setLeader(1)
                     .setVersion(events.oneIn(2) ? "3.4.23" : "3.7.1")
                     .build());

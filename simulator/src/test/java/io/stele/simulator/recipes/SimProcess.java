@@ -44,6 +44,13 @@ final class SimProcess implements Scheduler {
     boolean isDead;
     boolean isInterrupted;
 
+    /** The members behind the process's gRPC proxy, which are numbered from 1, and the one that hangs, or 0. */
+    int memberCount = 1;
+
+    int hungMember;
+
+    private int callCount;
+
     private final Events events;
     private final Store store;
     private final String name;
@@ -106,6 +113,10 @@ final class SimProcess implements Scheduler {
     }
 
     // ---- faults
+
+    int nextMember() {
+        return 1 + callCount++ % memberCount;
+    }
 
     boolean drawsFault() {
         return faultPeriod > 0 && events.oneIn(faultPeriod);

@@ -45,9 +45,11 @@ import io.stele.transport.codec.TxnRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
 import io.stele.transport.codec.WatchProgressRequestDecoder;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -57,7 +59,10 @@ final class EtcdLink implements Network.Link {
     /** etcd does not tell its limit, and rejects what exceeds it. */
     private static final int FRAME_LENGTH_MAX = 64 * 1024 * 1024;
 
+    private static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
+
     final Connections connections;
+    final List<Exchange> handshakes = new ArrayList<>();
     final EtcdTransport.Target target;
     final ReplyWriter replies;
     final RequestOrder order;
@@ -75,6 +80,8 @@ final class EtcdLink implements Network.Link {
     /** The highest revision that the server has reported since it last reported too low a one. */
     private long revision;
 
+    private long memberId;
+    private boolean hasSeveralMembers;
     private boolean isClosed;
 
     EtcdLink(
@@ -95,6 +102,7 @@ final class EtcdLink implements Network.Link {
     }
 
     void open() {
+        schedule(this::tick, TICK_NS);
         Connection connection = connections.current();
         Exchange handshake = Exchange.handshake(this, connection);
         schedule(
@@ -111,6 +119,43 @@ final class EtcdLink implements Network.Link {
                     onIdentified(header, version);
                 },
                 failure -> close(connection.explain(failure))));
+    }
+
+    /** A copy would only add to a single member's load, so a handshake first finds out whether there are others. */
+    private void tick() {
+        schedule(this::tick, TICK_NS);
+        handshakes.stream().filter(Exchange::onTick).toList().forEach(Exchange::sendCopy);
+        List<Exchange> silent =
+                exchanges.values().stream().filter(Exchange::onTick).toList();
+        if (mayReachOtherMember()) {
+            silent.forEach(Exchange::sendCopy);
+        } else if (!silent.isEmpty()
+                && handshakes.isEmpty()
+                && connections.current().isReady()) {
+            Exchange handshake = Exchange.handshake(this, connections.current());
+            MemberCalls.identify(
+                    handshake,
+                    (header, version) -> {
+                        handshake.end();
+                        onMember(header.getMemberId());
+                    },
+                    failure -> handshake.end()); // the next tick asks again
+        }
+        if (watches != null) {
+            watches.onTick();
+        }
+    }
+
+    void onMember(long respondingId) {
+        if (respondingId != 0) {
+            hasSeveralMembers |= memberId != 0 && memberId != respondingId;
+            memberId = respondingId;
+        }
+    }
+
+    /** Whether a new call can be made, and a proxy is known to spread calls over several members. */
+    boolean mayReachOtherMember() {
+        return hasSeveralMembers && connections.current().isReady();
     }
 
     private void onIdentified(ResponseHeader header, EtcdVersion version) {

@@ -4,17 +4,31 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.stele.gateway.etcdserverpb.ClusterGrpc;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.LeaseGrpc;
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyEncoder;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
 /** One request of the client until its last reply frame. It makes its gRPC calls one after another. */
 final class Exchange {
     /** No reply is sent for a handshake. */
     private static final long HANDSHAKE_ID = -1;
+
+    /** The calls that may be served twice, besides handshakes and transactions that only read. */
+    private static final Set<MethodDescriptor<?, ?>> HARMLESS = Set.of(
+            KVGrpc.getRangeMethod(),
+            LeaseGrpc.getLeaseKeepAliveMethod(),
+            LeaseGrpc.getLeaseTimeToLiveMethod(),
+            ClusterGrpc.getMemberListMethod(),
+            MaintenanceGrpc.getStatusMethod());
 
     final EtcdLink link;
     final Caller caller;
@@ -31,6 +45,7 @@ final class Exchange {
     /** Whether the response needed a leader, so that it cannot be from a proxy's cache. */
     private boolean isCurrent;
 
+    private int silentTicks;
     private boolean hasCalled;
     private boolean isOver;
 
@@ -44,6 +59,7 @@ final class Exchange {
     static Exchange handshake(EtcdLink link, Connection connection) {
         Exchange handshake = new Exchange(link, HANDSHAKE_ID, Caller.ANONYMOUS);
         handshake.opening = connection;
+        link.handshakes.add(handshake);
         return handshake;
     }
 
@@ -116,7 +132,7 @@ final class Exchange {
             link.connections.afterReplacement(again);
             return;
         }
-        ClientCall<Q, R> started = connection.newCall(method, () -> link.onReceiving(correlationId));
+        ClientCall<Q, R> started = newCall(connection, method);
         boolean isUnary = method.getType().clientSendsOneMessage();
         call = started;
         hasCalled = true;
@@ -163,6 +179,26 @@ final class Exchange {
         }
     }
 
+    private <Q, R> ClientCall<Q, R> newCall(Connection connection, MethodDescriptor<Q, R> method) {
+        silentTicks = 0;
+        Supplier<ClientCall<Q, R>> calls = () -> connection.newCall(method, () -> {
+            silentTicks = 0;
+            link.onReceiving(correlationId);
+        });
+        return opening != null || isOrderedRead() || HARMLESS.contains(method) ? new RacedCall<>(calls) : calls.get();
+    }
+
+    /** Returns whether a call that may be served twice has had no response for a whole tick. */
+    boolean onTick() {
+        return call instanceof RacedCall && ++silentTicks > 1;
+    }
+
+    void sendCopy() {
+        if (call instanceof RacedCall<?, ?> raced) {
+            raced.addCopy();
+        }
+    }
+
     /** A read is repeated here because it keeps its ticket. The client's retry would come after later writes. */
     private boolean isRepeatable(Failure failure) {
         return failure.equals(Failure.UNSENT) || (failure.code() == ErrorCode.UNAVAILABLE && isOrderedRead());
@@ -170,6 +206,7 @@ final class Exchange {
 
     /** For a header that a member has made for this request. */
     void onCurrentHeader(ResponseHeader header) {
+        link.onMember(header.getMemberId());
         link.onRevision(header.getRevision(), revisionBefore);
     }
 
@@ -209,6 +246,7 @@ final class Exchange {
     void end() {
         isOver = true;
         link.onEnded(correlationId);
+        link.handshakes.remove(this);
         if (ticket != null) {
             link.order.remove(ticket);
         }

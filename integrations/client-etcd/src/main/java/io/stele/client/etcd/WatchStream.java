@@ -41,7 +41,10 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
     private static final class Watcher {
         private final long watchId;
+
+        /** Null for a probe. */
         private final Exchange creation;
+
         private final WatchCreateRequest request;
         private final WatchRange range;
 
@@ -64,6 +67,16 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
             range = new WatchRange(request.getKey(), request.getRangeEnd());
         }
 
+        void fail(Failure failure) {
+            if (creation != null) {
+                creation.fail(failure);
+            }
+        }
+
+        boolean hasFurtherEnd() {
+            return ends != null && ends.hasNext();
+        }
+
         void advance(long revision) {
             deliveredRevision = Math.max(deliveredRevision, revision);
         }
@@ -83,7 +96,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     /** By etcd's IDs. */
     private final Map<Long, Watcher> active = new HashMap<>();
 
-    private ClientCall<WatchRequest, WatchResponse> call;
+    private final StreamLiveness liveness = new StreamLiveness();
+    private RacedCall<WatchRequest, WatchResponse> call;
     private long lastRequestedId;
     private long unansweredProgressCount;
     private boolean isOver;
@@ -100,13 +114,42 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         wanted.put(watchId, watcher);
         creating.add(watcher);
         if (call == null) {
-            call = link.connections.current().newCall(WatchGrpc.getWatchMethod(), () -> link.onReceiving(PUSHED));
+            Connection connection = link.connections.current();
+            call = new RacedCall<>(() -> connection.newCall(WatchGrpc.getWatchMethod(), () -> {
+                liveness.onBytes();
+                link.onReceiving(PUSHED);
+            }));
             call.start(this, caller.metadata());
             call.request(1);
         }
         if (creating.size() == 1) {
             sendCreation();
         }
+    }
+
+    void onTick() {
+        liveness.onTick(link.revision());
+        if (liveness.isDead()) {
+            link.close("the watch stream's member stopped responding");
+        } else if (liveness.isUnopened() && link.mayReachOtherMember()) {
+            call.addCopy();
+        } else if (liveness.needsProbe() && creating.isEmpty()) {
+            probe();
+        }
+    }
+
+    /**
+     * Creates a watch without events on a key that the user may read, to be cancelled at once. That is the only request
+     * that every release always answers, and that etcd's proxy passes on to the member that serves its watches.
+     */
+    private void probe() {
+        WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                .setKey(active.values().iterator().next().request.getKey())
+                .addFilters(WatchCreateRequest.FilterType.NOPUT)
+                .addFilters(WatchCreateRequest.FilterType.NODELETE)
+                .build();
+        creating.add(new Watcher(NO_WATCH, null, request));
+        sendCreation();
     }
 
     private void sendCreation() {
@@ -179,6 +222,13 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
 
     private void onResponse(WatchResponse response) {
+        // A refusal that another range end may avoid is not yet the answer to a creation.
+        liveness.onResponse(
+                response,
+                response.getCreated()
+                        && response.getCanceled()
+                        && !creating.element().hasFurtherEnd()
+                        && new Failure(ErrorCode.UNKNOWN, reason(response), true).isDenial());
         ResponseHeader header = watches.onHeader(response.getHeader());
         Watcher watcher = active.get(response.getWatchId());
         if (response.getCreated()) {
@@ -209,7 +259,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
             watches.onProxyDetected();
             sendCancellation(response.getWatchId());
             sendCreation();
-        } else if (response.getCanceled() && ends != null && ends.hasNext()) {
+        } else if (response.getCanceled() && creating.element().hasFurtherEnd()) {
             sendCreation();
         } else {
             Watcher created = creating.remove();
@@ -236,17 +286,21 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         if (!wanted.containsKey(watcher.watchId)) {
             release(watcher);
         }
-        watcher.creation
-                .reply(new WatchCreatedReplyEncoder(), response.getHeader())
-                .watchId(watcher.watchId);
-        watcher.creation.finish();
+        if (watcher.creation != null) {
+            watcher.creation
+                    .reply(new WatchCreatedReplyEncoder(), response.getHeader())
+                    .watchId(watcher.watchId);
+            watcher.creation.finish();
+        }
     }
 
     /** Older releases say "permission denied" for an expired token too. A read tells the two apart. */
     private void refuse(Watcher watcher, Failure refusal) {
         Exchange creation = watcher.creation;
-        if (!refusal.is(ApiError.PERMISSION_DENIED) || caller.token().isEmpty()) {
-            creation.fail(refusal);
+        if (creation == null
+                || !refusal.is(ApiError.PERMISSION_DENIED)
+                || caller.token().isEmpty()) {
+            watcher.fail(refusal);
             return;
         }
         RangeRequest any = RangeRequest.newBuilder()
@@ -337,10 +391,10 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     private void onFailure(Failure failure) {
         end();
         if (failure.is(ApiError.REQUEST_TOO_LARGE) && !creating.isEmpty()) {
-            creating.element().creation.fail(failure);
+            creating.element().fail(failure);
         }
         if (failure.isDenial() || failure.is(ApiError.NOT_FOR_LEARNER)) {
-            creating.forEach(watcher -> watcher.creation.fail(failure));
+            creating.forEach(watcher -> watcher.fail(failure));
             active.values().forEach(watcher -> pushCanceled(watcher, 0, failure.text()));
         } else {
             link.close(failure.text());

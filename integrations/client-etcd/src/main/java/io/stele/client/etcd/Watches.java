@@ -68,7 +68,14 @@ final class Watches {
         exchange.finish();
     }
 
-    /** The client takes the reply as a sign of life, so it never comes without a round trip. */
+    void onTick() {
+        List.copyOf(streams.values()).forEach(WatchStream::onTick);
+    }
+
+    /**
+     * The round trip shows a missing leader or a restore. It says nothing about the streams: see {@link
+     * StreamLiveness}.
+     */
     void progress(Exchange exchange) {
         if (streams.isEmpty()) {
             MemberCalls.identify(
@@ -135,6 +142,7 @@ final class Watches {
         if (header.getClusterId() == 0) {
             return newest;
         }
+        link.onMember(header.getMemberId());
         link.onRevision(header.getRevision(), 0);
         if (header.getRevision() >= newest.getRevision()) {
             newest = header;

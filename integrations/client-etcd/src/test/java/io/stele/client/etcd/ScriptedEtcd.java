@@ -12,6 +12,8 @@ import io.stele.client.SteleClient;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.StatusResponse;
+import io.stele.gateway.etcdserverpb.WatchRequest;
+import io.stele.gateway.etcdserverpb.WatchResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.agrona.CloseHelper;
 
-/** A gRPC server that answers the handshake, and leaves the other calls to the test. */
+/** A gRPC server that answers the handshake and the probes of watch streams, and leaves the other calls to the test. */
 final class ScriptedEtcd implements AutoCloseable {
     /** One message that the client has sent. */
     record Received<Q, R>(Q request, Metadata metadata, ServerCall<Q, R> call) {
@@ -40,6 +42,7 @@ final class ScriptedEtcd implements AutoCloseable {
     private final NettyServerBuilder builder =
             NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     private final Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
+
     private Server server;
     private Proxy proxy;
     private SteleClient client;
@@ -66,7 +69,18 @@ final class ScriptedEtcd implements AutoCloseable {
                     return new ServerCall.Listener<Q>() {
                         @Override
                         public void onMessage(Q request) {
-                            handler.accept(new Received<>(request, metadata, call));
+                            if (request instanceof WatchRequest watch
+                                    && watch.getCreateRequest().getFiltersCount() == 2) {
+                                WatchResponse refusal = WatchResponse.newBuilder()
+                                        .setHeader(header(1))
+                                        .setCreated(true)
+                                        .setCanceled(true)
+                                        .build();
+                                call.sendMessage(method.parseResponse(
+                                        refusal.toByteString().newInput()));
+                            } else {
+                                handler.accept(new Received<>(request, metadata, call));
+                            }
                         }
                     };
                 });
