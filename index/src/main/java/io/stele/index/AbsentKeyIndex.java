@@ -1,32 +1,27 @@
 package io.stele.index;
 
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /** No index: every lookup goes to the page store. */
 public final class AbsentKeyIndex implements KeyIndex {
     @Override
-    public boolean get(DirectBuffer key, int offset, int length, KeyRecord into) {
-        return false;
+    public Reader newReader() {
+        return (key, offset, length, into) -> MISS;
     }
 
     @Override
-    public void offer(DirectBuffer key, int offset, int length, KeyRecord record) {}
+    public void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {}
 
     @Override
-    public void update(DirectBuffer key, int offset, int length, KeyRecord record) {}
+    public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {}
 
     @Override
     public void remove(DirectBuffer key, int offset, int length) {}
 
     @Override
-    public long entryCount() {
-        return 0;
-    }
-
-    @Override
-    public long offHeapBytes() {
-        return 0;
-    }
+    public void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor) {}
 
     @Override
     public void close() {}

@@ -1,206 +1,241 @@
 package io.stele.index;
 
-import io.stele.index.ChronicleMapFactory.Layout;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import net.openhft.chronicle.map.ChronicleMap;
-import org.agrona.BufferUtil;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The key index in a Chronicle Map, off the heap and within a memory budget. Never persisted.
  *
- * <p>A map has a fixed size. The index changes size by freeing its map and starting with an empty one, which reads
- * fill again. It does so when the map is full and the budget allows a larger one, when deletes have removed most of
- * its keys, and when the largest map is full and has missed so often that other keys are probably in demand. There is
- * never more than one map.
+ * <p>A map has a fixed size, so the index resizes by building another one and copying its entries, a segment at a time.
+ * Meanwhile readers look in both. Each size is four times the one before, and the two largest together fit the budget.
+ * The index grows when a segment is full, and shrinks when a sweep of all segments leaves it mostly empty.
  *
- * <p>A small store gets no map. If a map cannot be built, the index says so once and stays empty.
- *
- * <p>The first map holds 131,072 keys and each later one four times as many. Lookups are bound by memory latency, so an
- * oversized, sparse map is slower.
+ * <p>If a map cannot be built, the index says so once and keeps the map that it has, if any.
  */
 public final class ChronicleKeyIndex implements KeyIndex {
-    /** Misses per entry after which a full map starts over. Bounds the share of misses that pay for an insertion. */
-    private static final int MISSES_PER_ENTRY_MAX = 8;
+    /** Every segment is swept once in this time, so an entry stays for at most twice as long after its last read. */
+    static final long SWEEP_PERIOD_NS = TimeUnit.MINUTES.toNanos(2);
+
+    private static final int GROWTH = 4;
 
     private final IndexContext context;
-    private final KeyRef keyRef = new KeyRef();
-    private final ChronicleMarshalling.RecordPlace place = new ChronicleMarshalling.RecordPlace();
-    private final UnsafeBuffer keyScratch =
-            new UnsafeBuffer(BufferUtil.allocateDirectAligned(IndexContext.KEY_LENGTH_MAX, 64));
+    private final IntFunction<ChronicleTable> factory;
+    private final int segmentsMax;
+    private final PublishedTables published = new PublishedTables();
+    private final Span.Key changed = new Span.Key();
 
-    /** Null before the first map, while the next one is built, and after the index has closed or failed. */
-    private ChronicleMap<KeyRef, KeyRecord> map;
+    /** Null before the first map, and after the index has closed. */
+    private ChronicleTable current;
 
-    /** The next map, or null. Completes with null if it cannot be built. */
-    private CompletableFuture<Layout> next;
+    /** The table that is being copied, or null. A key that changes leaves it. */
+    private ChronicleTable previous;
 
-    private boolean hasEnded;
-    /** Whether the budget cut the map short of the requested capacity. */
-    private boolean isLargest;
+    /** Builds a table, or frees one and yields null. Null if neither is under way. */
+    private CompletableFuture<ChronicleTable> task;
 
-    private long requestedCapacity;
-    private long capacity;
-    private long count;
-    private long countMax;
-    private long keyBytes;
-    private long refusedCount;
+    private boolean isSizeFinal;
+    private boolean hasReportedDamage;
+    private long earlyReadCount;
+
+    /** The next segment to copy, or else to sweep. */
+    private int segment;
+
+    private long sweptNs;
 
     public ChronicleKeyIndex(IndexContext context) {
+        this(context, ChronicleTable::new);
+    }
+
+    ChronicleKeyIndex(IndexContext context, IntFunction<ChronicleTable> factory) {
         this.context = context.conclude();
+        this.factory = factory;
+        long segments = context.bytesMax() / ChronicleMapFactory.SEGMENT_BYTES * GROWTH / (GROWTH + 1);
+        segmentsMax = (int) Math.min(segments, ChronicleMapFactory.SEGMENTS_MAX);
         if (!context.buildInBackground()) {
-            startOver(context.firstCapacity());
+            resize(1);
         }
     }
 
     @Override
-    public boolean get(DirectBuffer key, int offset, int length, KeyRecord into) {
-        return count > 0 && length <= context.keyLengthMax() && map.getUsing(refer(key, offset, length), into) != null;
+    public Reader newReader() {
+        return published.newReader();
     }
 
     @Override
-    public boolean wantsOffers(long storeKeyCount) {
-        return map != null || next != null || storeKeyCount >= context.keysBeforeBuild();
-    }
-
-    @Override
-    public void offer(DirectBuffer key, int offset, int length, KeyRecord record) {
-        if (length > context.keyLengthMax() || (map == null && !pollMap())) {
-            return;
-        }
-        if (count < capacity && tryInsert(key, offset, length, record)) {
-            return;
-        }
-        capacity = count; // with long keys a segment fills early
-        if (!isLargest) {
-            startOver(requestedCapacity * context.growthFactor());
-        } else if (++refusedCount > MISSES_PER_ENTRY_MAX * Math.max(countMax, context.readsBeforeBuild())) {
-            startOver(requestedCapacity);
+    public void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+        if (beginChange(key, offset, length)) {
+            if (!current.offer(changed, entry)) {
+                resize(current.segmentCount() + 1L);
+            }
+        } else if (current == null && ++earlyReadCount >= context.readsBeforeBuild()) {
+            resize(1);
         }
     }
 
     @Override
-    public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
-        if (get(key, offset, length, place)) {
-            // Writes in place, at half the cost of the map's put: no other thread needs its locks.
-            ChronicleMarshalling.write(record, place.address);
+    public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+        if (beginChange(key, offset, length)) {
+            current.update(changed, entry);
         }
     }
 
     @Override
     public void remove(DirectBuffer key, int offset, int length) {
-        if (!get(key, offset, length, place)) {
+        if (beginChange(key, offset, length)) {
+            current.remove(changed);
+        }
+    }
+
+    @Override
+    public void removeDamaged(DirectBuffer key, int offset, int length) {
+        remove(key, offset, length);
+        if (!hasReportedDamage) {
+            hasReportedDamage = true;
+            context.notices()
+                    .accept("an entry of the key index failed its checksum and was read from the B+tree instead;"
+                            + " test this host's memory");
+        }
+    }
+
+    /** Returns false if no table can hold the key. */
+    private boolean beginChange(DirectBuffer key, int offset, int length) {
+        if (current == null || length > KEY_LENGTH_MAX) {
+            return false;
+        }
+        changed.of(key, offset, length);
+        if (previous != null) {
+            previous.remove(changed);
+        }
+        return true;
+    }
+
+    @Override
+    public int doWork(long nowNs) {
+        pollTask();
+        if (previous != null) {
+            copyNext();
+            return 1;
+        }
+        if (current == null || Math.abs(nowNs - sweptNs) > 2 * SWEEP_PERIOD_NS) {
+            sweptNs = nowNs; // after a pause, sweeps that caught up would leave no time for reads between them
+        } else if (nowNs - sweptNs >= SWEEP_PERIOD_NS / current.segmentCount()) {
+            sweptNs += SWEEP_PERIOD_NS / current.segmentCount();
+            sweepNext();
+        }
+        return 0;
+    }
+
+    private void copyNext() {
+        ChronicleTable source = previous;
+        source.copy(segment++, current);
+        if (segment == source.segmentCount()) {
+            publish(current, null);
+            start(() -> {
+                published.free(source);
+                return null;
+            });
+        }
+    }
+
+    private void sweepNext() {
+        current.sweep(segment++);
+        if (segment == current.segmentCount()) {
+            segment = 0;
+            long wanted = GROWTH * current.heldBytes() / ChronicleMapFactory.SEGMENT_BYTES + 1;
+            resize(Math.min(wanted, current.segmentCount()));
+        }
+    }
+
+    /** Starts to build the smallest size that has this many segments, or the largest, unless a resize is under way. */
+    private void resize(long segmentsMin) {
+        if (isSizeFinal || task != null || previous != null) {
             return;
         }
-        map.remove(keyRef);
-        count--;
-        keyBytes -= length;
-        if (count < countMax / context.growthFactor() && requestedCapacity > context.firstCapacity()) {
-            startOver(context.firstCapacity());
+        int size = segmentsMax;
+        while (size / GROWTH >= segmentsMin) {
+            size /= GROWTH;
+        }
+        int segmentCount = size;
+        if (current == null || segmentCount != current.segmentCount()) {
+            start(() -> factory.apply(segmentCount));
         }
     }
 
-    @Override
-    public long entryCount() {
-        return map == null ? 0 : map.longSize();
+    private void start(Supplier<ChronicleTable> work) {
+        task = CompletableFuture.supplyAsync(
+                work, context.buildInBackground() ? ChronicleKeyIndex::runInBackground : Runnable::run);
+        pollTask();
+    }
+
+    private static void runInBackground(Runnable work) {
+        Thread thread = new Thread(work, "stele-index-layout");
+        thread.setDaemon(true);
+        try {
+            thread.start();
+        } catch (OutOfMemoryError e) { // the host's thread limit: slow is better than stopping
+            work.run();
+        }
+    }
+
+    private void pollTask() {
+        if (task != null && task.isDone()) {
+            awaitTask();
+        }
+    }
+
+    private void awaitTask() {
+        try {
+            ChronicleTable built = task.join();
+            if (built != null) {
+                publish(built, current);
+            }
+        } catch (CompletionException e) {
+            isSizeFinal = true;
+            context.notices()
+                    .accept((current == null ? "key index disabled" : "key index keeps its size")
+                            + ": cannot allocate or free a map (" + e.getCause()
+                            + "); reads of keys that it does not hold use the B+tree and are slower");
+        }
+        task = null;
+    }
+
+    private void publish(ChronicleTable newCurrent, ChronicleTable newPrevious) {
+        current = newCurrent;
+        previous = newPrevious;
+        segment = 0;
+        published.publish(current, previous);
     }
 
     @Override
-    public long offHeapBytes() {
-        return map == null ? 0 : map.offHeapMemoryUsed();
+    public void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor) {
+        tables().forEach(table -> table.forEach(visitor));
+    }
+
+    /** Bytes allocated outside the heap for the maps in use. */
+    long offHeapBytes() {
+        return tables().mapToLong(ChronicleTable::offHeapBytes).sum();
+    }
+
+    private Stream<ChronicleTable> tables() {
+        return Stream.of(current, previous).filter(Objects::nonNull);
     }
 
     @Override
     public void close() {
-        if (next != null) {
-            adopt(next.join());
+        isSizeFinal = true;
+        if (task != null) {
+            awaitTask();
         }
-        hasEnded = true;
-        count = 0;
-        if (map != null) {
-            map.close();
-            map = null;
-        }
-    }
-
-    private boolean tryInsert(DirectBuffer key, int offset, int length, KeyRecord record) {
-        try {
-            map.put(refer(key, offset, length), record);
-        } catch (IllegalStateException | IllegalArgumentException e) {
-            return false; // Chronicle throws this when the key's segment is full; the map is unchanged
-        }
-        count++;
-        countMax = Math.max(countMax, count);
-        keyBytes += length;
-        return true;
-    }
-
-    /** While there is no map: adopts the next one if it is built, or starts the first build after enough reads. */
-    private boolean pollMap() {
-        if (next == null) {
-            if (!hasEnded && ++refusedCount >= context.readsBeforeBuild()) {
-                startOver(context.firstCapacity());
-            }
-        } else if (next.isDone()) {
-            adopt(next.join());
-        }
-        return map != null;
-    }
-
-    private void startOver(long entries) {
-        ChronicleMap<KeyRef, KeyRecord> old = map;
-        int averageKeyLength = count == 0 ? context.averageKeyLength() : (int) (keyBytes / count) + 1;
-        map = null;
-        requestedCapacity = entries;
-        count = 0;
-        countMax = 0;
-        keyBytes = 0;
-        refusedCount = 0;
-        if (context.buildInBackground()) {
-            next = CompletableFuture.supplyAsync(() -> replace(old, entries, averageKeyLength), task -> {
-                Thread thread = new Thread(task, "stele-index-layout");
-                thread.setDaemon(true);
-                try {
-                    thread.start();
-                } catch (OutOfMemoryError e) { // the host's thread limit: slow is better than stopping
-                    task.run();
-                }
-            });
-        } else {
-            adopt(replace(old, entries, averageKeyLength));
-        }
-    }
-
-    private Layout replace(ChronicleMap<KeyRef, KeyRecord> old, long entries, int averageKeyLength) {
-        try {
-            if (old != null) {
-                old.close();
-            }
-            return ChronicleMapFactory.create(entries, averageKeyLength, context.bytesMax());
-        } catch (RuntimeException | Error e) { // Chronicle reports some failures as an AssertionError
-            context.notices()
-                    .accept("key index disabled: cannot allocate a map for " + entries + " keys (" + e
-                            + "); single-key reads use the B+tree and are slower");
-            return null;
-        }
-    }
-
-    private void adopt(Layout layout) {
-        next = null;
-        hasEnded = layout == null;
-        if (layout != null) {
-            map = layout.map();
-            capacity = layout.capacity();
-            isLargest = capacity < requestedCapacity;
-        }
-    }
-
-    private KeyRef refer(DirectBuffer key, int offset, int length) {
-        if (key.byteArray() == null) {
-            return keyRef.set(key.addressOffset() + offset, length);
-        }
-        key.getBytes(offset, keyScratch, 0, length);
-        return keyRef.set(keyScratch.addressOffset(), length);
+        List<ChronicleTable> withdrawn = tables().toList();
+        publish(null, null);
+        withdrawn.forEach(published::free);
     }
 }

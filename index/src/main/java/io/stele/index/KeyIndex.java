@@ -1,37 +1,64 @@
 package io.stele.index;
 
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 
 /**
- * A cache of the newest version's metadata for keys that are read, off heap. Single-threaded, and without order.
+ * A cache from keys to entries, whose bytes only the owner understands. One thread owns and changes it; any thread may
+ * read it through its own {@link Reader}.
  *
- * <p>It may drop any entry at any time, so a miss says nothing and goes to the page store. Its owner reports every
- * change of a key, so a hit is never stale.
+ * <p>It may drop any entry at any time, so a miss says nothing. Its owner reports every change of a key, so a lookup
+ * never returns an entry that was replaced or removed before the lookup began.
+ *
+ * <p>The owner passes an entry as a supplier of a buffer of the entry's length, which is called only if the index wants
+ * the entry.
  */
 public interface KeyIndex extends AutoCloseable {
+    /** The owner offers no longer key. */
+    int KEY_LENGTH_MAX = 1024;
 
-    /** Fills {@code into} and returns true if the key is held. */
-    boolean get(DirectBuffer key, int offset, int length, KeyRecord into);
+    int ENTRY_LENGTH_MAX = 4 * 1024;
 
-    /** Whether keys should be {@linkplain #offer offered} while the store has this many. */
-    default boolean wantsOffers(long storeKeyCount) {
-        return true;
+    /** The result of a lookup that has found no entry. */
+    int MISS = -1;
+
+    /** Lookups for one thread at a time. They miss once the index is closed. */
+    interface Reader {
+        /**
+         * Copies the key's entry to the start of a buffer of {@link KeyIndex#ENTRY_LENGTH_MAX} bytes. Returns its
+         * length, or {@link KeyIndex#MISS}.
+         */
+        int get(DirectBuffer key, int offset, int length, MutableDirectBuffer into);
     }
 
-    /** A read missed this key and found it in the page store. The index may hold it from now on. */
-    void offer(DirectBuffer key, int offset, int length, KeyRecord record);
+    /** Creates a reader, which lives as long as the index. The only method that any thread may call. */
+    Reader newReader();
 
-    /** The key has a new version. Replaces its record if the key is held. */
-    void update(DirectBuffer key, int offset, int length, KeyRecord record);
+    /** A read has found no usable entry. The index may hold this one from now on, and holds no earlier one. */
+    void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry);
+
+    /** The key has a new version. If the key is held, its entry is replaced or dropped. */
+    void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry);
 
     /** Removes the key if it is held. */
     void remove(DirectBuffer key, int offset, int length);
 
-    long entryCount();
+    /** Removes an entry that has failed the owner's verification. */
+    default void removeDamaged(DirectBuffer key, int offset, int length) {
+        remove(key, offset, length);
+    }
 
-    /** Bytes allocated outside the heap. */
-    long offHeapBytes();
+    /** Does a slice of resizing or eviction. Returns 0 unless the next slice should follow soon. */
+    default int doWork(long nowNs) {
+        return 0;
+    }
 
+    /** For checks: visits each key with its entry, at least once. The visitor must not use the index. */
+    void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor);
+
+    /** Readers may be in a lookup meanwhile. */
     @Override
     void close();
 }

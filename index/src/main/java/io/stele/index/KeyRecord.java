@@ -1,7 +1,7 @@
 package io.stele.index;
 
-/** The index's metadata for a live key's newest version. Reusable: filled by {@link KeyIndex#get}. */
-public sealed class KeyRecord permits ChronicleMarshalling.RecordPlace {
+/** The metadata of a key's version. Reusable: a lookup fills it. */
+public final class KeyRecord {
     public long createRevision;
     public long modRevision;
     /** Sub-revision of the newest version within its main revision; with it, the version's place in the page store. */

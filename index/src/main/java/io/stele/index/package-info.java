@@ -1,2 +1,2 @@
-/** The key index: an off-heap cache of key metadata for point reads. */
+/** The key index: an off-heap cache of the answers to point reads, with one writer and many readers. */
 package io.stele.index;

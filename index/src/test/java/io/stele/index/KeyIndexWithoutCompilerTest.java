@@ -34,8 +34,9 @@ class KeyIndexWithoutCompilerTest {
             IndexContext context = new IndexContext().buildInBackground(false).notices(Assertions::fail);
             try (KeyIndex index = new ChronicleKeyIndex(context)) {
                 UnsafeBuffer key = new UnsafeBuffer(new byte[8]);
-                index.offer(key, 0, 8, new KeyRecord());
-                assertTrue(index.get(key, 0, 8, new KeyRecord()));
+                index.offer(key, 0, 8, () -> key);
+                assertEquals(
+                        8, index.newReader().get(key, 0, 8, new UnsafeBuffer(new byte[KeyIndex.ENTRY_LENGTH_MAX])));
             }
         }
     }

@@ -17,8 +17,12 @@ final class CurrentRequest {
     private final OperationCounts counts;
 
     CurrentRequest(StateParts state) {
+        this(state, state.txn);
+    }
+
+    CurrentRequest(StateParts state, Txn txn) {
         space = state.space;
-        txn = state.txn;
+        this.txn = txn;
         counts = state.counts;
     }
 

@@ -9,8 +9,10 @@ import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.index.IndexesView;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.kv.CountsView;
+import io.stele.machine.kv.IndexedReads;
 import io.stele.machine.kv.RecentCompactions;
 import io.stele.storage.page.io.Fetch;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -19,6 +21,9 @@ import org.agrona.DirectBuffer;
  */
 public interface MachineView {
     Reads reads();
+
+    /** The same object for as long as this state lives. Any thread may call it, once, for a reader of its own. */
+    Supplier<IndexedReads> indexedReads();
 
     AdmissionQueries checks();
 

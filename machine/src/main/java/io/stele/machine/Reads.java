@@ -1,6 +1,5 @@
 package io.stele.machine;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.auth.AuthOperations;
 import io.stele.machine.auth.AuthTable;
 import io.stele.machine.auth.Authorizer;
@@ -8,10 +7,10 @@ import io.stele.machine.auth.Principal;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.CutValues;
 import io.stele.machine.kv.HistoryReader;
-import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.OutlinedReply;
 import io.stele.machine.kv.PageCounts;
+import io.stele.machine.kv.PointReads;
 import io.stele.machine.kv.RangeQuery;
 import io.stele.machine.kv.RangeScan;
 import io.stele.machine.kv.ReplyEncoder;
@@ -22,7 +21,6 @@ import io.stele.machine.kv.ValueGaps;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.lease.LeaseOperations;
 import io.stele.machine.record.MachineLimits;
-import io.stele.machine.record.RevisionView;
 import io.stele.machine.request.RequestType;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.io.Fetch;
@@ -61,12 +59,13 @@ public final class Reads {
     private final Txn txn;
     private final RangeScan probed;
     private final RangeQuery pointQuery = new RangeQuery();
-    private final KeyRecord record = new KeyRecord();
-    private final RevisionView content = new RevisionView();
+    private final PointReads points;
     private LongSupplier historyHold = () -> Long.MAX_VALUE;
 
     Reads(StateParts state) {
-        request = new CurrentRequest(state);
+        points = new PointReads(state.space);
+        txn = new Txn(state.space, state.leases, state.operations, state.txnScan, points);
+        request = new CurrentRequest(state, txn);
         sequence = request.sequence;
         limits = state.limits;
         space = state.space;
@@ -77,7 +76,6 @@ public final class Reads {
         authTable = state.authTable;
         systemOperations = state.systemOperations;
         sortBudget = new SortBudget(limits.sortedRowsMax());
-        txn = state.txn;
         store = state.store;
         pageCounts = new PageCounts(space);
         probed = new RangeScan(space, limits, sortBudget, pageCounts);
@@ -146,13 +144,10 @@ public final class Reads {
     private void fetchRange(int sliceBytes) {
         RangeQuery query = probed.query();
         query.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        KeyRange key = query.range();
-        long revision = query.revision <= 0 ? space.revision() : query.revision;
-        if (!key.isSingleKey()) {
+        if (query.range().isSingleKey()) {
+            points.fetch(query);
+        } else {
             probed.fetchFirst(sliceBytes);
-        } else if (revision <= space.revision() && revision >= space.compactRevision()) {
-            boolean wantsValue = !query.keysOnly && !query.countOnly;
-            space.prefetcher.key(key.buffer(), key.keyOffset(), key.keyLength(), revision, wantsValue);
         }
     }
 
@@ -255,29 +250,13 @@ public final class Reads {
     private void readPoint(ReplyEncoder reply) {
         RangeQuery query = pointQuery;
         long newest = space.revision();
-        long revision = query.revision <= 0 ? newest : query.revision;
+        long revision = query.revisionOr(newest);
         if (revision > newest || revision < space.compactRevision()) {
             ApiError error = revision > newest ? ApiError.FUTURE_REVISION : ApiError.COMPACTED;
             request.fail(error, query.correlationId, reply);
             return;
         }
-        KeyRange key = query.range();
-        int at = reply.beginRange(query.correlationId, newest, false);
-        boolean found = space.findAt(key.buffer(), key.keyOffset(), key.keyLength(), revision, record, content);
-        boolean wanted = found && !query.countOnly && query.accepts(record.modRevision, record.createRevision);
-        if (wanted && query.keysOnly) {
-            reply.keyOnly(
-                    key.buffer(),
-                    key.keyOffset(),
-                    key.keyLength(),
-                    record.createRevision,
-                    record.modRevision,
-                    record.version,
-                    query.omitsLease() ? 0 : record.lease);
-        } else if (wanted) {
-            space.writePair(record.modRevision, record.modSubRevision, reply);
-        }
-        reply.endRange(at, wanted ? 1 : 0, found ? 1 : 0, false, false);
+        points.read(query, reply.beginRange(query.correlationId, newest, false), reply);
     }
 
     private void release(RangeScan scan) {

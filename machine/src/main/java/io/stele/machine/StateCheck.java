@@ -1,9 +1,9 @@
 package io.stele.machine;
 
-import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import io.stele.machine.auth.AuthTable;
 import io.stele.machine.kv.CompactedVersions;
+import io.stele.machine.kv.KeyEntry;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.VersionChain;
 import io.stele.machine.record.Bytes;
@@ -19,6 +19,7 @@ import io.stele.storage.page.layout.Slice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -34,11 +35,10 @@ public final class StateCheck {
     private final List<String> problems = new ArrayList<>();
     private final RevisionView content = new RevisionView();
     private final KeyRecord record = new KeyRecord();
-    private final KeyRecord indexed = new KeyRecord();
+    private final KeyEntry indexed = new KeyEntry();
     private final StateDigest digest = new StateDigest();
     private final LongArrayList chain = new LongArrayList();
     private long linked;
-    private long indexedCount;
     private long attached;
     private long leaseCount;
 
@@ -51,6 +51,7 @@ public final class StateCheck {
     public static List<String> run(StateMachine machine) {
         StateCheck check = new StateCheck(machine);
         check.checkKeys();
+        check.space.index().forEach(check::checkIndexed);
         check.checkTombstones();
         check.checkRevisions();
         check.checkCompacted();
@@ -64,7 +65,6 @@ public final class StateCheck {
 
     private void checkKeys() {
         Cursor cursor = space.keys.cursor();
-        KeyIndex index = space.index();
         for (boolean on = cursor.first(); on; on = cursor.next()) {
             Slice key = cursor.key();
             KeyDescriptor.decode(cursor.value(), record);
@@ -86,7 +86,6 @@ public final class StateCheck {
                 expect(valueHash == record.valueHash, "value has another hash", key);
                 checkChain(key);
             }
-            checkIndexed(index, key);
             if (record.lease != 0) {
                 attached++;
                 boolean known = machine.leaseTable().isAttached(key.buffer(), key.offset(), key.length(), record.lease);
@@ -95,22 +94,19 @@ public final class StateCheck {
         }
     }
 
-    private void checkIndexed(KeyIndex index, Slice key) {
-        boolean found = index.get(key.buffer(), key.offset(), key.length(), indexed);
-        indexedCount += found ? 1 : 0;
-        expect(
-                !found
-                        || (indexed.createRevision == record.createRevision
-                                && indexed.modRevision == record.modRevision
-                                && indexed.modSubRevision == record.modSubRevision
-                                && indexed.version == record.version
-                                && indexed.lease == record.lease
-                                && indexed.valueHash == record.valueHash
-                                && indexed.depth == record.depth
-                                && indexed.anchorRevision == record.anchorRevision
-                                && indexed.anchorSubRevision == record.anchorSubRevision),
-                "key and index disagree",
-                key);
+    private void checkIndexed(DirectBuffer key, DirectBuffer entry) {
+        Slice place = new Slice().wrap(key, 0, key.capacity());
+        Slice found = new Slice();
+        indexed.buffer().putBytes(0, entry, 0, entry.capacity());
+        if (!indexed.verify(entry.capacity(), key, 0, key.capacity())) {
+            expect(false, "entry of the key index is damaged", place);
+        } else if (space.keys.get(key, 0, key.capacity(), found)) {
+            KeyDescriptor.decode(found, record);
+            boolean exists = space.hasContent(record.modRevision, record.modSubRevision, content);
+            expect(exists && indexed.matches(record, content), "key and index disagree", place);
+        } else {
+            expect(indexed.isAbsent(), "the key index holds a key that is not live", place);
+        }
     }
 
     private void checkTombstones() {
@@ -298,7 +294,6 @@ public final class StateCheck {
     }
 
     private void checkTotals() {
-        expect(space.index().entryCount() == indexedCount, "the key index holds keys that are not live", null);
         boolean sameDigest = digest.low() + machine.systemDigestLow() == machine.digestLow()
                 && digest.high() + machine.systemDigestHigh() == machine.digestHigh();
         expect(sameDigest, "digest differs from that of the data", null);

@@ -10,6 +10,7 @@ import io.stele.machine.cluster.DowngradeTarget;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.index.Indexes;
 import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.kv.IndexedReads;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.kv.OperationCounts;
@@ -21,6 +22,7 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.io.Fetch;
 import io.stele.transport.Crc32c;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -45,6 +47,7 @@ public final class StateMachine implements MachineView {
     private final StateParts state;
     private final Commands commands;
     private final Reads reads;
+    private final Supplier<IndexedReads> indexedReads;
     private final AdmissionQueries checks;
     private final LeasesView leases;
     private final Sweep sweep;
@@ -55,6 +58,7 @@ public final class StateMachine implements MachineView {
         state = new StateParts(store, index, limits);
         commands = new Commands(state);
         reads = new Reads(state);
+        indexedReads = () -> new IndexedReads(state.space, limits);
         checks = new AdmissionQueries(state);
         leases = new LeasesView(state);
         sweep = new Sweep(state, reads);
@@ -63,6 +67,11 @@ public final class StateMachine implements MachineView {
     @Override
     public Reads reads() {
         return reads;
+    }
+
+    @Override
+    public Supplier<IndexedReads> indexedReads() {
+        return indexedReads;
     }
 
     @Override

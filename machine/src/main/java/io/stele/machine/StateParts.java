@@ -77,7 +77,7 @@ final class StateParts {
         // A transaction's reply is stored, so it must not depend on other reads on this member.
         SortBudget txnSortBudget = new SortBudget(limits.sortedRowsMax());
         txnScan = new RangeScan(space, limits, txnSortBudget, null);
-        txn = new Txn(space, leases, operations, txnScan);
+        txn = new Txn(space, leases, operations, txnScan, null);
         compactor = new Compactor(space, metadata);
     }
 }

@@ -45,7 +45,7 @@ class AllocationTest {
     }
 
     private static void check(boolean once) {
-        IndexContext indexContext = new IndexContext().firstCapacity(2 * KEYS).buildInBackground(false);
+        IndexContext indexContext = new IndexContext().buildInBackground(false);
         try (FileStore files = new SimDisk().mount();
                 PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(128 * 1024 * 1024));
                 KeyIndex index = new ChronicleKeyIndex(indexContext)) {

@@ -3,7 +3,7 @@ package io.stele.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.stele.index.KeyRecord;
+import io.stele.index.KeyIndex;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineMetadata;
@@ -30,16 +30,23 @@ class StateCheckTest {
     }
 
     @Test
-    void shouldFindAStaleRecordOrADeletedKeyInTheIndex() {
+    void shouldFindAStaleEntryInTheIndex() {
+        assertFindsStaleEntry("a", Request.put("a", "other"));
+        assertFindsStaleEntry("a", new Request.DeleteRange("a", "", false));
+        assertFindsStaleEntry("zz", Request.put("zz", "new"));
+    }
+
+    private static void assertFindsStaleEntry(String name, Request change) {
         try (MachineFixture fixture = loaded()) {
-            UnsafeBuffer key = new UnsafeBuffer("a".getBytes(StandardCharsets.US_ASCII));
-            fixture.machine().space().index().offer(key, 0, 1, new KeyRecord());
-            assertFalse(StateCheck.run(fixture.machine()).isEmpty());
-        }
-        try (MachineFixture fixture = loaded()) {
-            UnsafeBuffer key = new UnsafeBuffer("zz".getBytes(StandardCharsets.US_ASCII));
-            fixture.machine().space().index().offer(key, 0, 2, new KeyRecord());
-            assertFalse(StateCheck.run(fixture.machine()).isEmpty());
+            KeyIndex index = fixture.machine().space().index();
+            UnsafeBuffer key = new UnsafeBuffer(name.getBytes(StandardCharsets.US_ASCII));
+            UnsafeBuffer old = new UnsafeBuffer(new byte[KeyIndex.ENTRY_LENGTH_MAX]);
+            fixture.get(name);
+            int length = index.newReader().get(key, 0, key.capacity(), old);
+            fixture.ask(change);
+            fixture.check();
+            index.offer(key, 0, key.capacity(), () -> new UnsafeBuffer(old, 0, length));
+            assertFalse(StateCheck.run(fixture.machine()).isEmpty(), change.toString());
         }
     }
 

@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The keys and their versions: three trees and an index that always change together.
  *
- * <p>The tree of keys, cached by the index, points at each live key's newest version. The tombstone index
+ * <p>The tree of keys points at each live key's newest version. The tombstone index
  * ({@code tombstones}) points at each deleted key's tombstone until it is compacted.
  *
  * <p>Every version, tombstones too, has its whole content in the tree of revisions, and is linked to the ones before it
@@ -55,6 +55,8 @@ public final class KeySpace {
 
     private final StateDigest digest;
     final LeaseTable leases;
+    final KeyEntries entries;
+    private volatile long sharedCompactRevision;
 
     final VersionChain chain;
     private final VersionSummary summary = new VersionSummary();
@@ -87,6 +89,8 @@ public final class KeySpace {
         prefetcher = new Prefetcher(store, this);
         chain = new VersionChain(revisions, metadata);
         this.index = index;
+        entries = new KeyEntries(index);
+        sharedCompactRevision = metadata.compactRevision();
         this.metadata = metadata;
         compactedAtBegin = metadata.compactRevision();
         this.digest = digest;
@@ -111,6 +115,11 @@ public final class KeySpace {
 
     public long compactRevision() {
         return metadata.compactRevision();
+    }
+
+    /** For any thread: the compact revision after the last whole entry. */
+    long sharedCompactRevision() {
+        return sharedCompactRevision;
     }
 
     /** Bytes of the versions that were added since this state was opened. */
@@ -175,26 +184,13 @@ public final class KeySpace {
             listener.onRevision(revision);
         }
         metadata.digest(digest.low(), digest.high());
+        if (sharedCompactRevision != metadata.compactRevision()) {
+            sharedCompactRevision = metadata.compactRevision();
+        }
     }
 
     /** The newest version of a live key. */
     boolean find(DirectBuffer key, int offset, int length, KeyRecord into) {
-        return index.get(key, offset, length, into) || findInTree(key, offset, length, into);
-    }
-
-    /** Like {@link #find}, for a read: only keys that are read enter the index, so writes pay for no insertion. */
-    private boolean findForRead(DirectBuffer key, int offset, int length, KeyRecord into) {
-        if (index.get(key, offset, length, into)) {
-            return true;
-        }
-        boolean found = findInTree(key, offset, length, into);
-        if (found && index.wantsOffers(keys.entryCount())) {
-            index.offer(key, offset, length, into);
-        }
-        return found;
-    }
-
-    private boolean findInTree(DirectBuffer key, int offset, int length, KeyRecord into) {
         if (!keys.get(key, offset, length, slice)) {
             return false;
         }
@@ -214,7 +210,7 @@ public final class KeySpace {
     /** The version that a key had at a revision; only create, mod and sub-revision, version and lease are filled in. */
     public boolean findAt(
             DirectBuffer key, int offset, int length, long atRevision, KeyRecord into, RevisionView content) {
-        boolean live = findForRead(key, offset, length, into);
+        boolean live = find(key, offset, length, into);
         if (live && into.modRevision <= atRevision) {
             return true;
         }
@@ -320,7 +316,7 @@ public final class KeySpace {
         append(headLength, value, valueOffset, valueLength);
         next.valueHash = summary.valueHash(change);
         keys.putSought(keyRecordScratch, 0, KeyDescriptor.encode(keyRecordScratch, 0, next), true);
-        index.update(key, keyOffset, keyLength, next);
+        entries.onPut(key, keyOffset, keyLength, next, change);
         digest.replaceKey(key, keyOffset, keyLength, existing, next);
         long oldLease = existing == null ? 0 : existing.lease;
         if (oldLease != lease) {
@@ -331,7 +327,7 @@ public final class KeySpace {
 
     /** Deletes a key if it exists, and detaches it from its lease. The key may not lie in the page store. */
     boolean delete(DirectBuffer key, int offset, int length) {
-        if (!findInTree(key, offset, length, deleted[0])) {
+        if (!find(key, offset, length, deleted[0])) {
             return false;
         }
         keys.removeFound();
@@ -358,7 +354,7 @@ public final class KeySpace {
     /** Removes a key and the batch's next keys in its leaf. Returns how many; {@link #deleted} has their records. */
     private int removeNeighbours(KeyBatch batch, int first) {
         DirectBuffer buffer = batch.buffer();
-        if (!findInTree(buffer, batch.offset(first), batch.length(first), deleted[0])) {
+        if (!find(buffer, batch.offset(first), batch.length(first), deleted[0])) {
             throw new IllegalStateException("a key that is being deleted does not exist");
         }
         int countMax = Math.min(NEIGHBOURS_MAX, batch.count() - first);

@@ -1,5 +1,6 @@
 package io.stele.machine.kv;
 
+import io.stele.index.KeyRecord;
 import io.stele.transport.codec.RangeFlagsDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.SortOrder;
@@ -64,6 +65,23 @@ public final class RangeQuery {
                 && (minModRevision == 0 || modRevision >= minModRevision)
                 && (maxCreateRevision == 0 || createRevision <= maxCreateRevision)
                 && (minCreateRevision == 0 || createRevision >= minCreateRevision);
+    }
+
+    /** The revision to read. */
+    public long revisionOr(long newest) {
+        return revision <= 0 ? newest : revision;
+    }
+
+    /** Whether the reply has a pair for this version. */
+    boolean wants(KeyRecord version) {
+        return !countOnly && accepts(version.modRevision, version.createRevision);
+    }
+
+    /** Adds a version of the query's single key to a keys-only reply. */
+    void writeKey(KeyRecord version, ReplyEncoder reply) {
+        long lease = omitsLease() ? 0 : version.lease;
+        reply.keyOnly(
+                buffer, 0, range.keyLength(), version.createRevision, version.modRevision, version.version, lease);
     }
 
     /** Whether the order of the result is another one than that of the keys. */

@@ -30,6 +30,10 @@ public final class Txn {
     private final LeaseTable leases;
     private final Operations operations;
     private final RangeScan scan;
+
+    /** Null for the transactions of log entries. */
+    private final PointReads points;
+
     private final MessageSequence sequence = new MessageSequence();
     private final TxnRequestDecoder txn = new TxnRequestDecoder();
     private final CompareView compare = new CompareView();
@@ -49,7 +53,8 @@ public final class Txn {
     private long correlationId;
     private YieldHook yieldHook = YieldHook.NONE;
 
-    public Txn(KeySpace space, LeaseTable leases, Operations operations, RangeScan scan) {
+    public Txn(KeySpace space, LeaseTable leases, Operations operations, RangeScan scan, PointReads points) {
+        this.points = points;
         this.space = space;
         this.leases = leases;
         this.operations = operations;
@@ -145,7 +150,11 @@ public final class Txn {
             operations.fetchDeleteRange(sequence, hasReply);
         } else if (hasReply) {
             scan.query().wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-            scan.fetchWhole();
+            if (isPointRead()) {
+                points.fetch(scan.query());
+            } else {
+                scan.fetchWhole();
+            }
         }
     }
 
@@ -249,12 +258,30 @@ public final class Txn {
             return;
         }
         scan.query().wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        if (isPointRead()) {
+            executePointRead(scan.query(), reply);
+            return;
+        }
         ApiError error = scan.open();
         if (error != null) {
             throw new IllegalStateException("range was checked before: " + error);
         }
         scan.runNested(sequence, reply, yieldHook);
         scan.close();
+    }
+
+    private boolean isPointRead() {
+        return points != null && scan.query().range().isSingleKey();
+    }
+
+    private void executePointRead(RangeQuery query, ReplyEncoder reply) {
+        int at = reply.beginRange(0, space.revision(), true);
+        reply.sources.addRange(at, sequence, query.revisionOr(space.revision()), KeySpace.ALL_CHANGES);
+        if (reply.takesPair()) {
+            points.read(query, at, reply);
+        } else {
+            reply.endRange(at, 0, -1, false, false); // counted when the outline is expanded
+        }
     }
 
     private void decodeCompare() {

@@ -137,8 +137,7 @@ class NodeAllocationTest {
         return Node.open(new NodeContext()
                 .config(config)
                 .files(DiskFileStore.open(directory))
-                .index(() -> new ChronicleKeyIndex(
-                        new IndexContext().firstCapacity(2 * KEYS).buildInBackground(false)))
+                .index(() -> new ChronicleKeyIndex(new IndexContext().buildInBackground(false)))
                 .clients(identity -> client)
                 .clock(() -> nowNs)
                 .seed(7)

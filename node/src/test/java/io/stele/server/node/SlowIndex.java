@@ -1,7 +1,8 @@
 package io.stele.server.node;
 
 import io.stele.index.KeyIndex;
-import io.stele.index.KeyRecord;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /** A key index whose lookups and removals take simulated time. */
@@ -23,29 +24,27 @@ final class SlowIndex implements KeyIndex {
     }
 
     @Override
-    public boolean get(DirectBuffer key, int offset, int length, KeyRecord into) {
-        onLookup.run();
-        return index.get(key, offset, length, into);
+    public Reader newReader() {
+        Reader reader = index.newReader();
+        return (key, offset, length, into) -> {
+            onLookup.run();
+            return reader.get(key, offset, length, into);
+        };
     }
 
     @Override
-    public void offer(DirectBuffer key, int offset, int length, KeyRecord record) {
-        index.offer(key, offset, length, record);
+    public void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+        index.offer(key, offset, length, entry);
     }
 
     @Override
-    public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
-        index.update(key, offset, length, record);
+    public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+        index.update(key, offset, length, entry);
     }
 
     @Override
-    public long entryCount() {
-        return index.entryCount();
-    }
-
-    @Override
-    public long offHeapBytes() {
-        return index.offHeapBytes();
+    public void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor) {
+        index.forEach(visitor);
     }
 
     @Override

@@ -54,7 +54,7 @@ class WatchAllocationTest {
     @Test
     @Tag("slow")
     void shouldAllocateNothingPerEvent() {
-        IndexContext indexContext = new IndexContext().firstCapacity(4 * PUTS).buildInBackground(false);
+        IndexContext indexContext = new IndexContext().buildInBackground(false);
         try (FileStore files = new SimDisk().mount();
                 PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(128 * 1024 * 1024));
                 KeyIndex index = new ChronicleKeyIndex(indexContext)) {

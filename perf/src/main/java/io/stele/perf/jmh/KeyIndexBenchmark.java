@@ -64,11 +64,7 @@ public class KeyIndexBenchmark {
         store = PageStore.open(directory.files(), new PageStoreContext());
         index = indexBytes == 0
                 ? new AbsentKeyIndex()
-                : new ChronicleKeyIndex(new IndexContext()
-                        .firstCapacity(keyCount)
-                        .averageKeyLength(BenchKeys.KEY_LENGTH + 1)
-                        .bytesMax(indexBytes)
-                        .buildInBackground(false));
+                : new ChronicleKeyIndex(new IndexContext().bytesMax(indexBytes).buildInBackground(false));
         machine = new StateMachine(store, index, new MachineLimits());
         PutRequestEncoder put = new PutRequestEncoder();
         UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
@@ -83,6 +79,7 @@ public class KeyIndexBenchmark {
             if (read(i) < VALUE_LENGTH) {
                 throw new IllegalStateException("key " + i + " was not found");
             }
+            index.doWork(0);
         }
     }
 

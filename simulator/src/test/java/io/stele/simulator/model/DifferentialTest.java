@@ -40,8 +40,7 @@ class DifferentialTest {
 
     @Test
     void shouldAnswerLikeTheModelWithAChronicleIndex() {
-        IndexContext context =
-                new IndexContext().buildInBackground(false).firstCapacity(64).growthFactor(2);
+        IndexContext context = new IndexContext().buildInBackground(false);
         for (long seed = 101; seed <= 103; seed++) {
             run(seed, 2500, () -> new ChronicleKeyIndex(context));
         }
@@ -49,8 +48,7 @@ class DifferentialTest {
 
     @Test
     void shouldAnswerLikeTheModelWithAnIndexThatLeavesKeysOut() {
-        IndexContext context = new IndexContext().keyLengthMax(3);
-        run(201, 2500, () -> new HeapKeyIndex(context));
+        run(201, 2500, () -> new HeapKeyIndex(3));
         run(202, 2500, AbsentKeyIndex::new);
     }
 

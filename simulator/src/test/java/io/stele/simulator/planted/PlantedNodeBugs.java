@@ -4,7 +4,6 @@ import static io.stele.simulator.planted.FlawedClients.compaction;
 import static io.stele.simulator.planted.FlawedClients.is;
 
 import io.stele.index.KeyIndex;
-import io.stele.index.KeyRecord;
 import io.stele.index.sim.HeapKeyIndex;
 import io.stele.simulator.Ports;
 import io.stele.simulator.planted.FlawedClients.Flaw;
@@ -14,7 +13,10 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutReplyEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeReplyDecoder;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -116,19 +118,19 @@ final class PlantedNodeBugs {
         private int updates;
 
         @Override
-        public boolean get(DirectBuffer key, int offset, int length, KeyRecord into) {
-            return index.get(key, offset, length, into);
+        public Reader newReader() {
+            return index.newReader();
         }
 
         @Override
-        public void offer(DirectBuffer key, int offset, int length, KeyRecord record) {
-            index.offer(key, offset, length, record);
+        public void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+            index.offer(key, offset, length, entry);
         }
 
         @Override
-        public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
-            if (index.get(key, offset, length, new KeyRecord()) && ++updates % 3 != 0) {
-                index.update(key, offset, length, record);
+        public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+            if (newReader().get(key, offset, length, new ExpandableArrayBuffer()) != MISS && ++updates % 3 != 0) {
+                index.update(key, offset, length, entry);
             }
         }
 
@@ -138,13 +140,8 @@ final class PlantedNodeBugs {
         }
 
         @Override
-        public long entryCount() {
-            return index.entryCount();
-        }
-
-        @Override
-        public long offHeapBytes() {
-            return 0;
+        public void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor) {
+            index.forEach(visitor);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.stele.server.node.state;
 
+import io.stele.index.KeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.BackgroundBudget.Task;
@@ -31,6 +32,7 @@ public final class BackgroundWork {
     private final BackgroundScrub scrub = new BackgroundScrub();
     private final Fetch sweepFetch = new Fetch();
     private PageStore store;
+    private KeyIndex index;
     private StateMachine machine;
     private GrowthForecast forecast;
     private long nextPollNs;
@@ -48,6 +50,7 @@ public final class BackgroundWork {
     void restart(OpenState state) {
         long nowNs = clock.nanoTime();
         store = state.store();
+        index = state.index();
         machine = state.machine();
         forecast = new GrowthForecast(growthWindowNs, machine.compactRevision(), nowNs);
         store.expectGrowth(GrowthForecast.UNKNOWN);
@@ -68,15 +71,15 @@ public final class BackgroundWork {
                 budget.charge(Task.SCRUB, beginNs, clock.nanoTime());
             }
         }
+        int workCount = index.doWork(nowNs); // uses no disk, and paces itself
         // A removal copies pages before it frees any. If they do not fit, the next checkpoint frees some.
         if (isDiskFull && !store.ensureSpace(REMOVALS_PER_ITEM, 0)) {
             suspend();
-            return 0;
+            return workCount;
         }
         int items = isDiskFull ? 1 : STEP_ITEMS;
         isSweeping =
                 machine.sweep().isCompacting() || (isDiskFull && machine.sweep().compactedBytes() > 0);
-        int workCount = 0;
         if (isSweeping && !sweepFetch.isWaiting() && budget.allows(Task.SWEEP, nowNs)) {
             long beginNs = clock.nanoTime();
             if (machine.sweep().fetch(items, isDiskFull, sweepFetch)) {
