@@ -17,7 +17,6 @@ import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.kv.SortBudget;
 import io.stele.machine.kv.Txn;
-import io.stele.machine.kv.ValueGaps;
 import io.stele.machine.kv.YieldHook;
 import io.stele.machine.lease.LeaseOperations;
 import io.stele.machine.record.MachineLimits;
@@ -180,11 +179,6 @@ public final class Reads {
     /** See {@link CutValues}. */
     public CutValues cutValues(ReplyEncoder reply, int frameLength) {
         return new CutValues(space, reply, frameLength);
-    }
-
-    /** Has the next slice of a range in {@code reply} leave its long values out. */
-    public ValueGaps leaveGaps(ReplyEncoder reply, int valueLengthMin) {
-        return new ValueGaps(space, reply, valueLengthMin);
     }
 
     private HistoryHold hold(long revision) {

@@ -11,8 +11,8 @@ import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
-import io.stele.storage.page.ExtentCopy;
 import io.stele.storage.page.PageStore;
+import io.stele.storage.page.SharedExtents;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.SplitValue;
 import java.util.stream.Stream;
@@ -59,6 +59,8 @@ public final class KeySpace {
     private volatile long sharedCompactRevision;
 
     final VersionChain chain;
+    final SharedExtents extents;
+    final FoundPlaces.Buffers placeBuffers = new FoundPlaces.Buffers();
     private final VersionSummary summary = new VersionSummary();
     private final EntryChecksum entry = new EntryChecksum();
     private final SplitValue version = new SplitValue();
@@ -82,6 +84,7 @@ public final class KeySpace {
 
     public KeySpace(PageStore store, KeyIndex index, MachineMetadata metadata, StateDigest digest, LeaseTable leases) {
         this.store = store;
+        extents = store.sharedExtents();
         keys = store.tree(TreeIds.KEYS);
         tombstones = store.tree(TreeIds.TOMBSTONES);
         revisions = store.tree(TreeIds.REVISIONS);
@@ -269,10 +272,6 @@ public final class KeySpace {
         int valueLength = revisions.foundValueLength() - (pair.valueOffset() - pair.slice.offset());
         reply.measured()
                 .addPair(pair.keyLength(), valueLength, pair.createRevision(), main, pair.version(), pair.lease());
-    }
-
-    ExtentCopy newCopy() {
-        return new ExtentCopy(store);
     }
 
     /** The content of a version that must exist. */

@@ -64,11 +64,6 @@ public final class MeasuredRead implements SlicedRead {
     }
 
     @Override
-    public boolean canLeaveGaps() {
-        return isMeasured && read.canLeaveGaps();
-    }
-
-    @Override
     public boolean isDone() {
         return read.isDone();
     }

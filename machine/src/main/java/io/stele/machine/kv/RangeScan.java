@@ -49,6 +49,7 @@ public final class RangeScan implements SlicedRead {
     private final SortBudget sortBudget;
     private final RangeQuery query = new RangeQuery();
     private final RowCursor cursor;
+    private final RangePairs pairs;
     private final RangeCounter counter;
     private final RangePrefetcher prefetcher;
     private final RevisionView content = new RevisionView();
@@ -74,6 +75,8 @@ public final class RangeScan implements SlicedRead {
 
     /** Whether it writes into a reply that is built in one piece, and may be cut. */
     private boolean isNested;
+    /** Whether its slices are frames of their own, which go to the client as they are. */
+    private boolean hasOwnFrames;
     /** Keys in the range, or -1 while they are being counted. */
     private long knownCount;
 
@@ -90,6 +93,7 @@ public final class RangeScan implements SlicedRead {
         this.sortBudget = sortBudget;
         cursor = new RowCursor(space);
         prefetcher = new RangePrefetcher(space);
+        pairs = new RangePairs(space);
         counter = new RangeCounter(space, limits);
     }
 
@@ -129,6 +133,7 @@ public final class RangeScan implements SlicedRead {
         more = false;
         hasHeld = false;
         isNested = false;
+        hasOwnFrames = false;
         sortedPosition = 0;
         boolean sorted = query.isSorted() && !query.countOnly && knownCount != 0;
         sortedRows = sorted ? new SortedRows(space) : null;
@@ -261,11 +266,6 @@ public final class RangeScan implements SlicedRead {
         return state == State.DONE;
     }
 
-    @Override
-    public boolean canLeaveGaps() {
-        return !query.keysOnly && (state == State.ROWS || state == State.SORTED);
-    }
-
     public long correlationId() {
         return query.correlationId;
     }
@@ -276,6 +276,7 @@ public final class RangeScan implements SlicedRead {
             throw new IllegalStateException("the scan has ended");
         }
         int at = reply.beginRange(query.correlationId, headerRevision, false);
+        hasOwnFrames = true;
         frameRows = 0;
         if (!step(reply, bytes, limits.scanRowsPerSlice())) {
             byte[] text = TOO_MANY_TO_SORT.getBytes(StandardCharsets.US_ASCII);
@@ -296,6 +297,7 @@ public final class RangeScan implements SlicedRead {
     /** Ends the scan. Its resources are used for the next one. */
     @Override
     public void close() {
+        pairs.clear();
         state = State.DONE;
         if (sortedRows != null) {
             sortBudget.giveBack(sortedRows.count());
@@ -405,10 +407,10 @@ public final class RangeScan implements SlicedRead {
     }
 
     private void writePair(long main, int sub, ReplyEncoder reply) {
-        if (reply.gaps == null) {
-            space.writePair(main, sub, reply);
+        if (hasOwnFrames) {
+            pairs.write(main, sub, reply);
         } else {
-            reply.gaps.writePair(main, sub);
+            space.writePair(main, sub, reply);
         }
     }
 

@@ -2,6 +2,9 @@ package io.stele.machine.kv;
 
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.ExtentLoan;
+import io.stele.storage.page.ExtentPlace;
+import io.stele.storage.page.SharedExtents;
 import io.stele.storage.page.layout.Slice;
 import io.stele.transport.ApiError;
 import io.stele.transport.CutFrameDescriptor;
@@ -93,10 +96,11 @@ public final class ReplyEncoder {
     private final EnumMap<ApiError, byte[]> errorTexts = new EnumMap<>(ApiError.class);
 
     final ReplyOutline sources = new ReplyOutline();
-    List<CutValues.Value> longValues = new ArrayList<>();
+    final List<CutValues.Value> longValues = new ArrayList<>();
 
-    /** While not null, a range leaves its long values to this. */
-    ValueGaps gaps;
+    private int lendsBeyond = Integer.MAX_VALUE;
+    /** The values that the buffer lacks; null if it has all. */
+    private ExtentLoan loan;
 
     private MutableDirectBuffer buffer = new ExpandableDirectByteBuffer(FIRST_LENGTH);
     private int position;
@@ -126,20 +130,18 @@ public final class ReplyEncoder {
         measured = null;
         sources.clear();
         longValues.clear();
-        gaps = null;
+        lendsBeyond = Integer.MAX_VALUE;
+        loan = null;
     }
 
-    /** Exchanges the slices of two encoders without copying them. */
-    public void swapSlice(ReplyEncoder other) {
-        MutableDirectBuffer ownBuffer = buffer;
-        int ownPosition = position;
-        List<CutValues.Value> ownValues = longValues;
-        buffer = other.buffer;
-        position = other.position;
-        longValues = other.longValues;
-        other.buffer = ownBuffer;
-        other.position = ownPosition;
-        other.longValues = ownValues;
+    /** Until the next reset, a range may leave out the values that end beyond this offset: see {@link #loan}. */
+    public void lendBeyond(int offset) {
+        lendsBeyond = offset;
+    }
+
+    /** The extents that must be copied into the frame before a client gets it; null if the frame is complete. */
+    public ExtentLoan loan() {
+        return loan;
     }
 
     /** The term that replies carry from now on. */
@@ -229,7 +231,9 @@ public final class ReplyEncoder {
 
     /** Whether {@link CutValues} would shorten the frame, for a client that has room for about this length. */
     public boolean hasValuesBeyond(int frameLength) {
-        return !longValues.isEmpty() && longValues.get(longValues.size() - 1).isBeyond(frameLength);
+        return loan == null
+                && !longValues.isEmpty()
+                && longValues.get(longValues.size() - 1).isBeyond(frameLength);
     }
 
     /** Whether pairs were left out. */
@@ -532,6 +536,22 @@ public final class ReplyEncoder {
         int length = content.valueLength();
         keyAndGap(content, length, modRevision, sub);
         buffer.putBytes(position - length, content.buffer(), content.valueOffset(), length);
+    }
+
+    /** Writes a pair whose value joins the {@link #loan}, or returns false. {@code head} has its header and key. */
+    boolean tryLend(SharedExtents extents, ExtentPlace place, RevisionView head, long modRevision, int sub) {
+        int offset = nextValueOffset(head.keyLength());
+        int length = place.length() - head.slice.length();
+        if (offset + length <= lendsBeyond || !extents.canLend(place)) {
+            return false;
+        }
+        loan = loan == null ? extents.newLoan(place) : loan;
+        if (loan == null) {
+            return false;
+        }
+        keyAndGap(head, length, modRevision, sub);
+        loan.add(place, length, offset);
+        return true;
     }
 
     /** Where the value of the next pair will begin. */

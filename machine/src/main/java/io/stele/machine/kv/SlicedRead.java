@@ -34,11 +34,6 @@ public interface SlicedRead extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
-    /** Whether its slices can leave {@link ValueGaps}. */
-    default boolean canLeaveGaps() {
-        return false;
-    }
-
     /** Whether it keeps freed pages from being reused. */
     default boolean pinsPages() {
         return false;

@@ -197,11 +197,6 @@ public final class Node implements AutoCloseable {
         state.readers(readers);
     }
 
-    /** Has the readers also copy the values of a long range, from this length on. */
-    public void copyOnReaders(int lengthMin) {
-        pipeline.copyOnReaders(lengthMin);
-    }
-
     /** Null without continuous backup. */
     public BackupAgent backupAgent() {
         return backupAgent;

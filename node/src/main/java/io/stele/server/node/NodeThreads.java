@@ -6,7 +6,6 @@ import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.agent.ReaderThreads;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupThread;
-import io.stele.server.platform.SpareCores;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -23,9 +22,6 @@ public final class NodeThreads implements AutoCloseable {
 
     private static final long BACKGROUND_YIELD_NS = 0;
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** The node needs longer to find a shorter value than to copy it, and would gain nothing. */
-    private static final int COPIED_LENGTH_MIN = 16 * 1024;
 
     /** Keeps a failed agent from running again on half-updated state. */
     private final class Guarded implements Agent {
@@ -106,9 +102,6 @@ public final class NodeThreads implements AutoCloseable {
         }
         ReaderThreads readers = new ReaderThreads(nodeIdle, failStop);
         node.readers(readers);
-        if (SpareCores.exist()) {
-            node.copyOnReaders(COPIED_LENGTH_MIN);
-        }
         ends.addFirst(readers);
         start(node.syncAgent(), dedicated ? new BusySpinIdleStrategy() : syncIdle, syncWaker);
         start(node.checkpointAgent(), checkpointIdle, checkpointIdle);

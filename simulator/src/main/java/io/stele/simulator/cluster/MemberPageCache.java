@@ -50,9 +50,6 @@ final class MemberPageCache {
         reads.clear();
         parkedCount = 0;
         node.readers(this::startRead);
-        if (member.number % 2 == 0) {
-            node.copyOnReaders(1);
-        }
         world.scheduler.set(evictionSlot, world.time.nanoTime() + random.nextLong(evictionPeriodNs));
     }
 

@@ -295,18 +295,6 @@ public final class BTree {
         return ValueReference.read(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
     }
 
-    /**
-     * Adds that value to a copy, without its first bytes, which the caller knows to be {@code head}. Returns false if
-     * it is not in an extent of the file.
-     */
-    public boolean copyFoundLater(ExtentCopy copy, Slice head, int targetOffset) {
-        int leaf = path.leaf();
-        UnsafeBuffer b = path.buffers[leaf];
-        int p = path.offsets[leaf];
-        return Page.isExtent(b, p, path.indexes[leaf])
-                && copy.add(b, ValueReference.offset(b, p, path.indexes[leaf]), head, targetOffset);
-    }
-
     /** Whether that value lies in an extent; if so, its place. The value is not read. */
     public boolean foundPlace(ExtentPlace into) {
         int leaf = path.leaf();

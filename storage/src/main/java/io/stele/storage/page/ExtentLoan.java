@@ -17,14 +17,15 @@ public final class ExtentLoan implements AutoCloseable {
 
     private final SharedExtents extents;
     private final PageFile file;
-    private final GracePeriods.Reader reader;
+    private final GracePeriods grace;
     private final ExpandableArrayBuffer parts = new ExpandableArrayBuffer(32 * STRIDE);
+    private GracePeriods.Reader reader;
     private int count;
 
     ExtentLoan(SharedExtents extents, PageFile file, GracePeriods grace) {
         this.extents = extents;
         this.file = file;
-        reader = grace.enterOnce();
+        this.grace = grace;
     }
 
     /** Adds the last {@code length} bytes of an extent that {@link SharedExtents#canLend}. Node thread. */
@@ -33,6 +34,12 @@ public final class ExtentLoan implements AutoCloseable {
         place.encode(parts, at);
         parts.putInt(at + OFFSET, offset);
         parts.putInt(at + LENGTH, length);
+    }
+
+    /** Node thread, before the store changes again. A loan that has not begun holds nothing, and needs no closing. */
+    public ExtentLoan begin() {
+        reader = grace.enterOnce();
+        return this;
     }
 
     public int count() {

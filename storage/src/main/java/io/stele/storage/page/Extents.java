@@ -28,7 +28,6 @@ final class Extents {
     private final int lengthMax;
 
     private boolean isInUse;
-    private long movedCount;
 
     Extents(
             Pages pages,
@@ -73,11 +72,6 @@ final class Extents {
         return lengthMax;
     }
 
-    /** Counts the values that {@link PageStore#reclaim} has given a new extent. */
-    long movedCount() {
-        return movedCount;
-    }
-
     void useFor(BTree tree) {
         converter.tree(tree);
         if (!isInUse && tree.entryCount() > 0) {
@@ -113,7 +107,6 @@ final class Extents {
     void write(long position, SplitValue value) {
         int length = value.length();
         epochs.noteAllocation();
-        movedCount += written.isReclaiming() ? 1 : 0;
         if (written.isReclaiming()) {
             shared.onMoved();
         }

@@ -215,7 +215,7 @@ final class SharedExtentsTest {
             assertTrue(extents.canLend(place));
             ExtentLoan loan = extents.newLoan(place);
             loan.add(place, tail.length, 0);
-            return loan;
+            return loan.begin();
         }
 
         void assertCopiedBy(ExtentLoan loan) {

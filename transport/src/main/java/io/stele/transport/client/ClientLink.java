@@ -45,6 +45,14 @@ public interface ClientLink extends AutoCloseable {
         return send(connectionId, frame, 0, frame.capacity());
     }
 
+    /**
+     * Queues a frame that lacks values, which the link copies and closes. After false they are still the caller's, and
+     * it fills the frame itself.
+     */
+    default boolean trySend(long connectionId, DirectBuffer frame, int length, LentValues values) {
+        return false;
+    }
+
     /** The pool for bytes that many connections get. The node asks for it once. */
     default SharedPool sharedPool() {
         return SharedPool.onHeap(1024 * 1024);

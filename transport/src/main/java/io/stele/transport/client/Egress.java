@@ -42,6 +42,8 @@ final class Egress {
     private long acceptedBytes;
     private int lastLength = BUFFER_LENGTH_MIN;
     private boolean isDirty;
+    /** Whether a frame was lost, so that no later one may be sent. For the network thread. */
+    boolean isBroken;
 
     Egress(Recipient connection, ByteBufAllocator allocator) {
         this.connection = connection;
@@ -112,11 +114,37 @@ final class Egress {
             boolean isOffered = outbox.offer(connection, target, tail.retain());
             assert isOffered;
         }
+        countReply(reply, offset);
+        return SendResult.QUEUED;
+    }
+
+    /** Hands over a frame that lacks values, in a buffer of its own. Returns false if the outbox is full. */
+    boolean appendLent(DirectBuffer reply, int length, LentValues values, UnsafeBuffer view) {
+        Outbox outbox = connection.loop().outbox();
+        if (!outbox.hasCapacity(2) || (out != null && !outbox.offer(connection, out, null))) {
+            return false;
+        }
+        out = null;
+        int framed = FrameDescriptor.LENGTH_LENGTH + length;
+        ByteBuf target = allocator.directBuffer(framed).writeIntLE(length).writerIndex(framed);
+        view.wrap(target.memoryAddress() + FrameDescriptor.LENGTH_LENGTH, length);
+        int from = 0;
+        for (int i = 0; i < values.count(); i++) {
+            view.putBytes(from, reply, from, values.offset(i) - from);
+            from = values.offset(i) + values.length(i);
+        }
+        view.putBytes(from, reply, from, length - from);
+        acceptedBytes += BUFFER_COST + framed;
+        countReply(reply, 0);
+        outbox.addLent(connection, target, values);
+        return true;
+    }
+
+    private void countReply(DirectBuffer reply, int offset) {
         if (!ReplySplitter.isPartial(reply, offset)) {
             replies.lazySet(replies.get() + 1);
             connection.loop().replied();
         }
-        return SendResult.QUEUED;
     }
 
     /** True when this is the first frame since the last {@link #handOver}. */

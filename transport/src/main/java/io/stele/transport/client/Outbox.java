@@ -1,8 +1,13 @@
 package io.stele.transport.client;
 
 import io.netty.buffer.ByteBuf;
+import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.socket.FrameDescriptor;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Carries filled buffers from the node to one network thread: a single-producer, single-consumer ring of connection and
@@ -12,6 +17,7 @@ final class Outbox {
     private final Recipient[] connections;
     private final ByteBuf[] buffers;
     private final SharedBytes[] tails;
+    private final LentValues[] lent;
     private final int mask;
     /** Next to write; advanced by the writer after the pair is in place. */
     private final AtomicLong tail = new AtomicLong();
@@ -25,6 +31,7 @@ final class Outbox {
         connections = new Recipient[capacity];
         buffers = new ByteBuf[capacity];
         tails = new SharedBytes[capacity];
+        lent = new LentValues[capacity];
         mask = capacity - 1;
     }
 
@@ -45,6 +52,13 @@ final class Outbox {
         return true;
     }
 
+    /** Adds a buffer whose only frame lacks these values. The caller has checked the capacity. */
+    void addLent(Recipient connection, ByteBuf buffer, LentValues values) {
+        lent[(int) tail.get() & mask] = values;
+        boolean isOffered = offer(connection, buffer, null);
+        assert isOffered;
+    }
+
     /** Passes each queued buffer to its connection, on the network thread. */
     void drain() {
         long end = tail.get();
@@ -53,12 +67,47 @@ final class Outbox {
             Recipient connection = connections[index];
             ByteBuf buffer = buffers[index];
             SharedBytes shared = tails[index];
+            LentValues values = lent[index];
+            lent[index] = null;
             tails[index] = null;
             connections[index] = null;
             buffers[index] = null;
             head.lazySet(position + 1);
             drainedPacedBytes += NetworkLoop.pacedLength(shared);
+            try {
+                if (values != null) {
+                    fill(connection, buffer, values);
+                }
+            } finally {
+                pass(connection, buffer, shared);
+            }
+        }
+    }
+
+    private static void fill(Recipient connection, ByteBuf buffer, LentValues values) {
+        boolean isFilled = false;
+        try (values) {
+            ByteBuffer bytes = buffer.nioBuffer(); // the JDK's checksum cannot read a bare address
+            isFilled = values.copyTo(
+                    new UnsafeBuffer(bytes, bytes.position(), bytes.remaining()), FrameDescriptor.LENGTH_LENGTH);
+        } finally {
+            if (!isFilled) {
+                connection.egress().isBroken = true;
+                connection.goodbye(GoodbyeReason.CLOSING, LentValues.FAILURE);
+            }
+        }
+    }
+
+    private static void pass(Recipient connection, ByteBuf buffer, SharedBytes shared) {
+        Egress egress = connection.egress();
+        if (!egress.isBroken) {
             connection.write(buffer, shared);
+            return;
+        }
+        connection.loop().flushed(egress, buffer.readableBytes() + Egress.BUFFER_COST);
+        buffer.release();
+        if (shared != null) {
+            connection.loop().flushed(egress, shared);
         }
     }
 
@@ -72,6 +121,7 @@ final class Outbox {
         long end = tail.get();
         for (long position = head.get(); position < end; position++) {
             buffers[(int) position & mask].release();
+            CloseHelper.close(lent[(int) position & mask]);
             if (tails[(int) position & mask] != null) {
                 tails[(int) position & mask].release();
             }

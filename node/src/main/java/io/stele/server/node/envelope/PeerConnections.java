@@ -7,6 +7,7 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.LentValues;
 import io.stele.transport.client.MemoryBudget;
 import io.stele.transport.client.ReplyPace;
 import io.stele.transport.client.SharedBytes;
@@ -170,6 +171,13 @@ public final class PeerConnections implements ClientLink {
         return connectionId == INTERNAL || isPeer(connectionId)
                 ? ClientLink.super.send(connectionId, head, offset, length, tail)
                 : clients.send(connectionId, head, offset, length, tail);
+    }
+
+    @Override
+    public boolean trySend(long connectionId, DirectBuffer frame, int length, LentValues values) {
+        return connectionId != INTERNAL
+                && !isPeer(connectionId)
+                && clients.trySend(connectionId, frame, length, values);
     }
 
     @Override

@@ -4,9 +4,11 @@ import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.LentValues;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -65,6 +67,21 @@ public final class Replies {
         }
     }
 
+    /** Sends a frame that lacks values. If it has to wait, it is filled now, so that it holds nothing in the store. */
+    void send(long connectionId, MutableDirectBuffer frame, int length, LentValues values) {
+        if (!isBackPressured(connectionId) && link.trySend(connectionId, frame, length, values)) {
+            return;
+        }
+        try (values) {
+            if (values.copyTo(frame, 0)) {
+                send(connectionId, frame, 0, length);
+            } else if (link.frameLengthMax(connectionId) != 0) {
+                Waiting queue = waiting.computeIfAbsent(connectionId, (long id) -> new Waiting());
+                close(connectionId, queue, GoodbyeReason.CLOSING, LentValues.FAILURE);
+            }
+        }
+    }
+
     private void closeLargest() {
         long largestId = 0;
         Waiting largest = null;
@@ -97,11 +114,15 @@ public final class Replies {
         }
     }
 
-    /** Closes a slow client's connection, and discards further replies until the link reports the disconnect. */
     private void close(long connectionId, Waiting queue) {
+        close(connectionId, queue, GoodbyeReason.SLOW_READER, "replies are not being read");
+    }
+
+    /** Closes a connection, and discards further replies until the link reports the disconnect. */
+    private void close(long connectionId, Waiting queue, GoodbyeReason reason, String text) {
         drop(queue);
         queue.isClosed = true;
-        link.close(connectionId, GoodbyeReason.SLOW_READER.value(), "replies are not being read");
+        link.close(connectionId, reason.value(), text);
     }
 
     private void drop(Waiting queue) {

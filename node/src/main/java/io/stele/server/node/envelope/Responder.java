@@ -286,6 +286,14 @@ public final class Responder {
             return; // a slice of a range without matches
         }
 
+        if (reply.loan() != null) {
+            replies.send(
+                    connectionId,
+                    reply.buffer(),
+                    reply.length(),
+                    new LentExtents(reply.loan().begin()));
+            return;
+        }
         if (reply.length() <= frameLengthMax || isSlice()) {
             replies.send(connectionId, reply.buffer(), 0, reply.length());
             return;

@@ -47,8 +47,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * expanded from the history. A leader sends the outline to the follower that forwarded the request, so a slow client
  * holds back nothing on other members.
  *
- * <p>With spare cores and several open replies, the node only finds the pairs of a range's slice, and a reader thread
- * copies and verifies their long values meanwhile. A single reply would just wait for that thread.
+ * <p>Of a range's long values the node finds only the places. The connection's I/O thread copies and verifies them.
  *
  * <p>An open reply delays the removal of compacted versions or the reuse of pages. It gives way to {@link SpaceClaims}
  * and to {@link WaitingReads}, after the {@link ReaderTimeouts}.
@@ -110,11 +109,6 @@ final class LongReplies {
     private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
     private final ArrayDeque<Turn> resting = new ArrayDeque<>();
-    private final SliceBuffers sliceBuffers = new SliceBuffers();
-
-    /** The shortest value that a reader thread copies; 0 if they copy none. */
-    private int copiedLengthMin;
-
     private int openCount;
     private long checkedNs;
 
@@ -130,10 +124,6 @@ final class LongReplies {
         waiting = new WaitingReads(responder);
         forwardedBudget = new ForwardedReplyBudget(time.nanoTime());
         checkedNs = time.nanoTime();
-    }
-
-    void copyOnReaders(int lengthMin) {
-        copiedLengthMin = lengthMin;
     }
 
     WaitingReads waiting() {
@@ -185,7 +175,7 @@ final class LongReplies {
     void read(Envelope request, long nowNs) {
         ReplyPace pace = paceOf(request);
         Reads reads = state.machine().reads();
-        ReplyEncoder slice = responder.beginReply();
+        ReplyEncoder slice = beginSlice(request.connectionId(), pace, SHORT_LENGTH_MAX);
         SlicedRead rest = reads.read(
                 request.principal(),
                 request.buffer(),
@@ -384,9 +374,6 @@ final class LongReplies {
             end(turn, first, ApiError.CANCELLED);
             return 1;
         }
-        if (first.state() == State.COPYING) { // it keeps its place, so a connection holds one buffer, and not for long
-            return first.fetch.isWaiting() ? 0 : sendCopied(turn, first);
-        }
         if (!hasRoom(first)) {
             if (nowNs - turn.servedNs < ReaderTimeouts.STALLED_NS) {
                 return 0;
@@ -414,13 +401,8 @@ final class LongReplies {
         if (!reply.source().fetch(reply.fetch, bytes)) {
             return reply.fetch.isWaiting() ? 1 : 0; // a probe that has missed took time too
         }
-        SliceBuffers.Slot slot = mayCopyOnReader(reply)
-                ? sliceBuffers.take(state.machine().reads(), responder.raftTerm(), copiedLengthMin)
-                : null;
-        if (slot != null) {
-            return beginCopy(turn, reply, slot, bytes);
-        }
-        boolean hasMore = reply.source().next(responder.beginReply(), bytes) || reply.continuesAfterValues();
+        ReplyEncoder slice = beginSlice(reply.recipient.connectionId(), reply.recipient.pace(), 0);
+        boolean hasMore = reply.source().next(slice, bytes) || reply.continuesAfterValues();
         long grownBytes = countSortedRows();
         reply.sortedBytes += grownBytes;
         boolean isSortRefused = state.machine().reads().takeSortRefusal();
@@ -440,43 +422,17 @@ final class LongReplies {
         return 1;
     }
 
-    /** While the store is cold, the reader threads wait for the disk. */
-    private boolean mayCopyOnReader(LongReply reply) {
-        return copiedLengthMin > 0
-                && turns.size() > 1
-                && reply.kind == Kind.READ
-                && reply.state() == State.SENDING
-                && reply.read().canLeaveGaps()
-                && !state.machine().isCold();
-    }
-
-    private int beginCopy(Turn turn, LongReply reply, SliceBuffers.Slot slot, int bytes) {
-        reply.beginCopy(slot);
-        turn.replies.addFirst(turn.replies.pollLast());
-        responder.beginReply();
-        slot.hasMore = reply.read().next(slot.frame, bytes);
-        responder.sendPart(reply.request()); // sends nothing, and charges the time to the client
-        if (slot.gaps.isEmpty()) {
-            return sendCopied(turn, reply);
+    /**
+     * Lends the values beyond {@code copiedLength}, so that a short reply costs no loan. A frame that may be cut, or
+     * that no I/O thread sends, needs its values here.
+     */
+    private ReplyEncoder beginSlice(long connectionId, ReplyPace pace, int copiedLength) {
+        ReplyEncoder slice = responder.beginReply();
+        boolean mayBeCut = pace != null && pace.frameLength() != ReplyPace.ANY_LENGTH;
+        if (!mayBeCut && !PeerConnections.isPeer(connectionId) && connectionId != PeerConnections.INTERNAL) {
+            slice.lendBeyond(copiedLength);
         }
-        slot.gaps.start(reply.fetch);
-        return 1;
-    }
-
-    private int sendCopied(Turn turn, LongReply reply) {
-        ReplyEncoder shared = responder.beginReply();
-        SliceBuffers.Slot slot = reply.endCopy();
-        turn.replies.add(turn.replies.poll());
-        shared.swapSlice(slot.frame);
-        try {
-            if (!onSlice(reply, slot.hasMore)) {
-                remove(turn, reply);
-            }
-        } finally {
-            shared.swapSlice(slot.frame);
-            slot.release();
-        }
-        return 1;
+        return slice;
     }
 
     /** Handles the slice in the responder's encoder. Returns whether the reply continues. */

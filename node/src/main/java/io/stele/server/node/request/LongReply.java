@@ -23,14 +23,12 @@ final class LongReply {
         SNAPSHOT
     }
 
-    /** PREPARING → SENDING ⇄ COPYING or SENDING_VALUES, and from each of them to CLOSED. */
+    /** PREPARING → SENDING ⇄ SENDING_VALUES, and from each of them to CLOSED. */
     enum State {
         /** Searches, sorts or measures. The client has got nothing, and its flow control does not apply. */
         PREPARING,
         /** Sends a slice whenever the client has room. */
         SENDING,
-        /** A reader thread is copying the values of a slice for which the client had room. */
-        COPYING,
         /** Sends the values that were cut from the last slice, a piece whenever the client has room. */
         SENDING_VALUES,
         CLOSED
@@ -51,7 +49,6 @@ final class LongReply {
     private State state = State.PREPARING;
     private SlicedRead read;
     private CutValues values;
-    private SliceBuffers.Slot slot;
 
     /** {@code keptLength}: the heap bytes of its request or its outline. */
     LongReply(Kind kind, Recipient recipient, Envelope request, SlicedRead read, int keptLength) {
@@ -80,7 +77,7 @@ final class LongReply {
     /** Where its next frame comes from. */
     SlicedRead source() {
         return switch (state) {
-            case PREPARING, SENDING, COPYING -> read;
+            case PREPARING, SENDING -> read;
             case SENDING_VALUES -> values;
             case CLOSED -> throw new IllegalStateException("the reply is closed");
         };
@@ -97,22 +94,6 @@ final class LongReply {
     void measure() {
         assert state == State.PREPARING;
         read = new MeasuredRead(read);
-    }
-
-    void beginCopy(SliceBuffers.Slot taken) {
-        assert state == State.SENDING;
-        state = State.COPYING;
-        slot = taken;
-    }
-
-    /** Completes the slice. The caller releases its slot. */
-    SliceBuffers.Slot endCopy() {
-        assert state == State.COPYING && !fetch.isWaiting();
-        slot.gaps.finish();
-        SliceBuffers.Slot filled = slot;
-        state = State.SENDING;
-        slot = null;
-        return filled;
     }
 
     /** A frame is about to be sent. {@code cut}: the values that were cut from it, or null. */
@@ -136,9 +117,6 @@ final class LongReply {
 
     void close() {
         assert state != State.CLOSED;
-        if (state == State.COPYING) {
-            slot.release();
-        }
         state = State.CLOSED;
         fetch.cancel();
         read.close();

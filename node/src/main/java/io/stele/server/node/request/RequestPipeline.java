@@ -444,10 +444,6 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return !raft.isLeader() && raft.leaderId() != 0 && (pending.count() > 0 || forwarded.isReturning());
     }
 
-    public void copyOnReaders(int lengthMin) {
-        longReplies.copyOnReaders(lengthMin);
-    }
-
     public int openScanCount() {
         return handlers.openScanCount();
     }

@@ -1,0 +1,71 @@
+package io.stele.machine.kv;
+
+import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.ExtentPlace;
+
+/**
+ * Writes the pairs of one range. Of a value in an extent it finds only the place, if the reply
+ * {@linkplain ReplyEncoder#lendBeyond lends} values. A range that is measured first finds each place only once.
+ */
+final class RangePairs {
+    private final KeySpace space;
+    private final RevisionView version = new RevisionView();
+    private final ExtentPlace place = new ExtentPlace();
+    private final FoundPlaces found;
+
+    RangePairs(KeySpace space) {
+        this.space = space;
+        found = new FoundPlaces(space.placeBuffers);
+    }
+
+    void write(long main, int sub, ReplyEncoder reply) {
+        if (reply.measured() != null) {
+            measure(main, sub, reply);
+        } else if (!found.take(main, sub, version, place)
+                || !space.extents.isCurrent(place)
+                || !lend(main, sub, reply)) {
+            lookUpAndWrite(main, sub, reply);
+        }
+    }
+
+    /** Must precede the release of the range's revision, which keeps the extents. */
+    void clear() {
+        found.clear();
+    }
+
+    private void measure(long main, int sub, ReplyEncoder reply) {
+        if (lookUp(main, sub)) {
+            found.add(main, sub, version, place);
+        }
+        int length = space.revisions.foundValueLength() - (version.valueOffset() - version.slice.offset());
+        reply.measured()
+                .addPair(
+                        version.keyLength(),
+                        length,
+                        version.createRevision(),
+                        main,
+                        version.version(),
+                        version.lease());
+    }
+
+    private void lookUpAndWrite(long main, int sub, ReplyEncoder reply) {
+        if (lookUp(main, sub)) {
+            if (lend(main, sub, reply)) {
+                return;
+            }
+            space.revisions.foundValue(version.slice);
+            version.wrap();
+        }
+        reply.keyValue(version, main, sub);
+    }
+
+    /** Returns true if it has found the version's header, key and place, and false if it has read the whole version. */
+    private boolean lookUp(long main, int sub) {
+        space.header(main, sub, version);
+        return version.valueLength() == 0 && space.revisions.foundPlace(place);
+    }
+
+    private boolean lend(long main, int sub, ReplyEncoder reply) {
+        return reply.tryLend(space.extents, place, version, main, sub);
+    }
+}
