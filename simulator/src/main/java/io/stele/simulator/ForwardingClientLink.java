@@ -3,6 +3,7 @@ package io.stele.simulator;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.IoReader;
 import org.agrona.DirectBuffer;
 
 /** Delegates to another link. Subclasses override methods to observe or alter the traffic. */
@@ -26,6 +27,11 @@ public class ForwardingClientLink implements ClientLink {
     @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
         return link.send(connectionId, buffer, offset, length);
+    }
+
+    @Override
+    public void readOnIoThreads(IoReader.Factory readers) {
+        link.readOnIoThreads(readers);
     }
 
     @Override

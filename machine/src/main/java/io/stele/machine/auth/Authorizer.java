@@ -92,6 +92,23 @@ public final class Authorizer {
                                 new UnsafeBuffer(key), 0, key.length, new UnsafeBuffer(rangeEnd), 0, rangeEnd.length));
     }
 
+    /** The keys for which {@link #check} allows the principal's reads; null if it denies them whatever their keys. */
+    public ReadableKeys readableKeys(Principal principal) {
+        if (!table.isEnabled()) {
+            return ReadableKeys.ALL;
+        }
+        Grants grants = principal.isUser() ? cache.of(principal.user()) : null;
+        if (grants == null || isOld(principal, grants, true)) {
+            return null;
+        }
+        return grants.isRoot() ? ReadableKeys.ALL : new ReadableKeys(grants);
+    }
+
+    /** Rises when {@link #readableKeys} must be dropped: permissions have changed, or take too much memory. */
+    public long changeCount() {
+        return table.changeCount() + cache.overflowCount();
+    }
+
     /** Whether the principal has every permission of a client, as everyone has while authentication is disabled. */
     public boolean isRoot(Principal principal) {
         return !table.isEnabled() || (principal.isUser() && checkUser(principal, Permission.ROOT) == null);
@@ -127,18 +144,25 @@ public final class Authorizer {
 
     private ApiError checkUser(Principal principal, Permission permission) {
         Grants grants = cache.of(principal.user());
-        boolean isOldJwt = principal.kind() == Principal.Kind.JWT_USER && principal.authRevision() < table.revision();
         if (grants == null) {
-            return isOldJwt ? ApiError.AUTH_OLD_REVISION : checkUnknownUser(permission);
+            return isOldJwt(principal) ? ApiError.AUTH_OLD_REVISION : checkUnknownUser(permission);
         }
         boolean namesKeys = permission == Permission.KEYS
                 || permission == Permission.WATCH
                 || (permission == Permission.ACCESS_CHECK
                         && request.decode(accessCheck).access() != Access.ROOT);
-        if (principal.authRevision() < grants.validSince() || (isOldJwt && namesKeys)) {
+        if (isOld(principal, grants, namesKeys)) {
             return ApiError.AUTH_OLD_REVISION;
         }
         return allowIf(grants.isRoot() ? permission != Permission.INTERNAL : allows(principal, grants, permission));
+    }
+
+    private boolean isOld(Principal principal, Grants grants, boolean namesKeys) {
+        return principal.authRevision() < grants.validSince() || (namesKeys && isOldJwt(principal));
+    }
+
+    private boolean isOldJwt(Principal principal) {
+        return principal.kind() == Principal.Kind.JWT_USER && principal.authRevision() < table.revision();
     }
 
     /** As in etcd, a valid certificate whose common name is no user still counts as authenticated. */

@@ -17,6 +17,7 @@ final class GrantCache {
     private final Object2ObjectHashMap<String, Grants> byUser = new Object2ObjectHashMap<>();
     private long changeCount;
     private long heapBytes;
+    private long overflowCount;
 
     GrantCache(AuthTable table) {
         this.table = table;
@@ -30,6 +31,10 @@ final class GrantCache {
         }
         Grants grants = byUser.get(userName);
         return grants != null ? grants : load(userName);
+    }
+
+    long overflowCount() {
+        return overflowCount;
     }
 
     private Grants load(String userName) {
@@ -60,6 +65,7 @@ final class GrantCache {
                 new KeyIntervals(readable),
                 new KeyIntervals(writable));
         if (heapBytes > HEAP_BYTES_MAX) {
+            overflowCount++;
             clear();
         }
         heapBytes +=

@@ -52,6 +52,17 @@ public final class Router {
         };
     }
 
+    /** Whether a range, or the first range of a transaction, waits until the member's commit index is applied. */
+    public boolean awaitsCommit(DirectBuffer request, int offset, int length) {
+        sequence.wrap(request, offset, length);
+        while (sequence.next()) {
+            if (sequence.templateId() == RangeRequestDecoder.TEMPLATE_ID) {
+                return sequence.decode(range).flags().committed();
+            }
+        }
+        return false;
+    }
+
     private static Route read(boolean isSerializable) {
         return isSerializable ? Route.LOCAL : Route.READ_INDEX;
     }

@@ -60,6 +60,11 @@ public final class Authenticator {
         return certificateUser(caller.certificateName());
     }
 
+    /** How long the caller keeps the principal that {@link #identify} has just returned, unless the state changes. */
+    public long remainingNs(Caller caller) {
+        return caller.token().isEmpty() ? Long.MAX_VALUE : tokens.remainingNs(caller.token());
+    }
+
     public boolean needsVerification(String token) {
         return tokens.needsVerification(token);
     }

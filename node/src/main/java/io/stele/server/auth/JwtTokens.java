@@ -114,6 +114,12 @@ final class JwtTokens implements TokenProvider {
     }
 
     @Override
+    public long remainingNs(String token) {
+        Verified found = verified.get(token);
+        return TimeUnit.MILLISECONDS.toNanos(Math.min(found.claims.expiresMs(), found.key.untilMs) - clock.time() - 1);
+    }
+
+    @Override
     public boolean needsVerification(String token) {
         Verified cached = verified.get(token);
         return token.length() <= TOKEN_LENGTH_MAX && (cached == null || clock.time() >= cached.key.untilMs);

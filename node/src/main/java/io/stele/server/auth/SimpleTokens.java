@@ -84,6 +84,12 @@ final class SimpleTokens implements TokenProvider {
         return entry.principal;
     }
 
+    /** Half of the TTL, so that the node hears of a use in time to renew the token. */
+    @Override
+    public long remainingNs(String token) {
+        return ttlNs / 2;
+    }
+
     @Override
     public boolean needsVerification(String token) {
         return false;

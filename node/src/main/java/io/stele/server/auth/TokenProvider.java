@@ -10,6 +10,9 @@ sealed interface TokenProvider permits SimpleTokens, JwtTokens {
     /** The token's principal; null if the token is invalid, or not known to be valid before {@link #verify}. */
     Principal principal(String token, long nowNs);
 
+    /** How long a token that {@link #principal} has just accepted is sure to stay valid, unless the state changes. */
+    long remainingNs(String token);
+
     /** Whether {@link #verify} may change the answer of {@link #principal}. */
     boolean needsVerification(String token);
 

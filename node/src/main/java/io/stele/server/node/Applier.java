@@ -6,6 +6,7 @@ import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.leadership.DiskHealth.ApplyWait;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.read.ViewPublisher;
 import io.stele.server.node.request.Completions;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.wal.EntryView;
@@ -20,6 +21,7 @@ final class Applier {
     private final ReplicatedLog log;
     private final StateStore state;
     private final Completions completions;
+    private final ViewPublisher views;
     private final CycleTime time;
     private final Diagnostics diagnostics;
     private final BackupHooks backup;
@@ -36,6 +38,7 @@ final class Applier {
             ReplicatedLog log,
             StateStore state,
             Completions completions,
+            ViewPublisher views,
             CycleTime time,
             Diagnostics diagnostics,
             BackupHooks backup,
@@ -45,6 +48,7 @@ final class Applier {
         this.log = log;
         this.state = state;
         this.completions = completions;
+        this.views = views;
         this.time = time;
         this.diagnostics = diagnostics;
         fetches = new EntryFetches(log, state, time);
@@ -128,6 +132,7 @@ final class Applier {
         boolean isLong = entry.length() > LongBuffer.HEAP_LENGTH_MAX;
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());
         state.apply(logIndex, entry, reply);
+        views.publishState();
         backup.onApplied(state.machine());
         isLong |= reply != null && reply.length() > LongBuffer.HEAP_LENGTH_MAX;
         if (reply != null) {

@@ -29,6 +29,7 @@ import io.stele.server.node.member.LineageCheck;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.member.ProvisionalPeers;
 import io.stele.server.node.metadata.MemberMetadata;
+import io.stele.server.node.read.ViewPublisher;
 import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.snapshot.Checkpoints;
@@ -64,6 +65,7 @@ public final class NodeAgent implements Agent {
     private final StateStore state;
     private final PeerRegistry peers;
     private final RequestPipeline pipeline;
+    private final ViewPublisher views;
     private final Diagnostics diagnostics;
     private final RaftSender sender;
     private final PeerTraffic traffic;
@@ -108,6 +110,7 @@ public final class NodeAgent implements Agent {
         state = owners.state();
         peers = owners.peers();
         pipeline = owners.pipeline();
+        views = pipeline.views();
         diagnostics = owners.diagnostics();
         backup = owners.backup();
         lineage = owners.lineage();
@@ -117,8 +120,8 @@ public final class NodeAgent implements Agent {
                 config, log, state, peers, diagnostics.counters().snapshots(), backup, nowNs);
         sender = new RaftSender(
                 log, state, peers, snapshots, diagnostics.counters().roundTrips());
-        applier =
-                new Applier(log, state, pipeline.completions(), time, diagnostics, backup, this::yieldBetweenLongSteps);
+        applier = new Applier(
+                log, state, pipeline.completions(), views, time, diagnostics, backup, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
         handshake = new IncarnationHandshake(config, metadata, log, state, peers, provisionalPeers, nowNs);
         corruptionCheck = new CorruptionCheck(
@@ -172,7 +175,7 @@ public final class NodeAgent implements Agent {
                 throw e;
             }
             state.integrity().fence(e.getMessage());
-            return 1 + log.drain(logOutput); // a cycle never ends with Raft ahead of the WAL
+            return 1 + drainLog(); // a cycle never ends with Raft ahead of the WAL
         }
     }
 
@@ -225,7 +228,14 @@ public final class NodeAgent implements Agent {
         int workCount = handshake.doWork(nowNs);
         reportHealth(nowNs);
         workCount += tickIfDue(nowNs);
-        return workCount + active(pipeline.dispatch(nowNs)) + log.drain(logOutput) + applier.fetchAhead();
+        views.publishState();
+        return workCount + active(pipeline.dispatch(nowNs)) + drainLog() + applier.fetchAhead();
+    }
+
+    /** The I/O threads learn of a term or a commit index before any peer does. */
+    private int drainLog() {
+        views.publishRaft();
+        return log.drain(logOutput);
     }
 
     private void reportHealth(long nowNs) {
@@ -336,7 +346,7 @@ public final class NodeAgent implements Agent {
         advanceDurableIndex(nowNs);
         reportHealth(nowNs);
         tickIfDue(nowNs);
-        log.drain(logOutput);
+        drainLog();
         peers.flush();
     }
 
@@ -446,6 +456,7 @@ public final class NodeAgent implements Agent {
     /** Closes the links, which belong to this thread. */
     @Override
     public void onClose() {
+        views.publishStop();
         traffic.close();
         backup.unpin();
         CloseHelper.closeAll(pipeline, peers);
@@ -476,6 +487,7 @@ public final class NodeAgent implements Agent {
 
         @Override
         public void send(Message message) {
+            views.publishRaft();
             if (message.type() == MessageType.HEARTBEAT) {
                 message.cannotCommit(diagnostics.cannotCommit());
                 ticks.onHeartbeatSent();
@@ -492,6 +504,7 @@ public final class NodeAgent implements Agent {
 
         @Override
         public void onCommitted(long logIndex) {
+            views.publishRaft();
             ticks.onActivity(time.nanoTime());
             applier.onCommitted(logIndex);
         }

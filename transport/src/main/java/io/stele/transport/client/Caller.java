@@ -77,6 +77,6 @@ public record Caller(
 
     @Override
     public int hashCode() {
-        return Objects.hash(token, certificateName, address, isPeerPort, hasCertificate, trace);
+        return 31 * (31 * token.hashCode() + certificateName.hashCode()) + address.hashCode();
     }
 }

@@ -19,9 +19,11 @@ import io.stele.transport.TracedFrame;
 import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingRequestDecoder;
+import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
 import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -34,7 +36,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>The network thread owns all state here, except {@link Egress}, which the node thread owns.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
-final class ClientConnection extends ChannelInboundHandlerAdapter implements ChannelFutureListener, Recipient {
+final class ClientConnection extends ChannelInboundHandlerAdapter
+        implements ChannelFutureListener, Recipient, IoReader.Client {
     private enum State {
         /** Detecting the protocol from the first bytes. */
         SNIFFING,
@@ -61,6 +64,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     final NetworkLoop loop;
     final Channel channel;
     final Egress egress;
+    final ReaderOutput readerOutput = new ReaderOutput(this);
     private final NettyClientLink link;
     private final ListenPoint point;
     private final ClientLinkContext context;
@@ -84,7 +88,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     private long id;
     private Caller caller = Caller.ANONYMOUS;
-    private boolean isCallerQueued;
+
+    /** The sender of the last request in the node's queue. */
+    private Caller queuedCaller;
+
     private int clientFrameLengthMax;
     private ByteBuf collected;
     private long requestCount;
@@ -386,7 +393,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
                 return false;
             }
             replyDirectly(loop.handshakes().pong(channel.alloc(), view));
-        } else if (requestCount - egress.replyCount() >= context.inFlightMax) {
+        } else if (requestCount - egress.replyCount() >= context.inFlightMax || isProbeWithoutRoom()) {
             pause();
             return false;
         } else if (!offer(length, hasContext)) {
@@ -395,9 +402,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             return false;
         } else if (RequestFrame.isAnswered(view, 0)) {
             requestCount++;
-            loop.enqueuedRequest();
-        } else {
-            loop.enqueued();
         }
         in.skipBytes(LENGTH_LENGTH + length);
         isFrameCleared = false;
@@ -450,10 +454,31 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private boolean offer(int frameLength, boolean hasContext) {
         int length = hasContext ? frameLength - TracedFrame.CONTEXT_LENGTH : frameLength;
         TraceParent trace = hasContext && context.isTracing ? TracedFrame.parent(view, frameLength) : null;
-        Caller newCaller = isCallerQueued && trace == null ? null : caller.withTrace(trace);
-        boolean isQueued = link.ingress().offerRequest(id, newCaller, lastReadNs, view, 0, length);
-        isCallerQueued = (isCallerQueued || isQueued) && trace == null; // the next request must not inherit a trace
-        return isQueued;
+        Caller sender = caller.withTrace(trace);
+        return (!point.isPeerPort() && loop.offerToReader(this, sender, lastReadNs, view, 0, length))
+                || passToNode(sender, lastReadNs, view, length);
+    }
+
+    /** The node answers no probe, so one waits here until the client has read earlier replies. */
+    private boolean isProbeWithoutRoom() {
+        return RequestFrame.templateId(view, 0) == ProbeRequestDecoder.TEMPLATE_ID
+                && !readerOutput.hasCapacity()
+                && !readerOutput.isEmpty();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a new token or trace makes a new instance
+    public boolean passToNode(Caller sender, long receivedNs, DirectBuffer frame, int length) {
+        if (state != State.OPEN) {
+            return true; // the client is gone
+        }
+        if (!link.ingress().offerRequest(id, sender == queuedCaller ? null : sender, receivedNs, frame, 0, length)) {
+            loop.onIngressFull();
+            return false;
+        }
+        queuedCaller = sender;
+        loop.enqueuedRequest(frame, 0);
+        return true;
     }
 
     private void replaceToken(int length) {
@@ -472,7 +497,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             goodbye(GoodbyeReason.OVERLOADED, "the memory limit for long authentication tokens is reached");
             return false;
         }
-        isCallerQueued &= token.equals(caller.token());
         caller = caller.withToken(token);
         return true;
     }
@@ -570,13 +594,43 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     /** {@link NetworkLoop} flushes after the batch. */
     @Override
     public void write(ByteBuf buffer, SharedBytes tail) {
-        if (writtenLengths.isEmpty()) {
-            lastWriteNs = loop.nowNs(); // the stall timeout starts when there is something to send
-        }
+        beforeWrite();
         writtenLengths.addInt(buffer.readableBytes());
         ChannelFuture written = channel.write(buffer);
         (tail == null ? written : SharedWrite.start(this, tail)).addListener(this);
         loop.touched(this);
+    }
+
+    @Override
+    public boolean canReply(long correlationId, int length) {
+        return state == State.OPEN && length <= clientFrameLengthMax && readerOutput.hasCapacity();
+    }
+
+    @Override
+    public void reply(DirectBuffer frame, int length) {
+        requestCount--;
+        beforeWrite();
+        loop.touched(this);
+        readerOutput.append(frame, length);
+    }
+
+    void onReaderOutputTaken() {
+        lastWriteNs = loop.nowNs();
+        if (isPaused && channel.isActive()) {
+            loop.touched(this);
+            loop.wake();
+        }
+    }
+
+    /** The stall timeout starts when there is something to send. */
+    private void beforeWrite() {
+        if (!isWriting()) {
+            lastWriteNs = loop.nowNs();
+        }
+    }
+
+    private boolean isWriting() {
+        return !writtenLengths.isEmpty() || !readerOutput.isEmpty();
     }
 
     /** A write has completed or failed. Writes complete in order. */
@@ -602,6 +656,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             return;
         }
         state = State.CLOSING;
+        readerOutput.flush();
         link.goodbye(reason, channel, text);
         releaseCollected();
         channel.config().setAutoRead(true);
@@ -634,8 +689,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     }
 
     private void sweepOpen(long nowNs) {
-        boolean writing = !writtenLengths.isEmpty();
-        if (writing && nowNs - lastWriteNs > context.stallNs(link.isQueueShort())) {
+        if (isWriting() && nowNs - lastWriteNs > context.stallNs(link.isQueueShort())) {
             // The socket is full, so a Goodbye could not be sent.
             link.goodbye(GoodbyeReason.SLOW_READER, channel, "the client stopped reading its responses");
             channel.close();

@@ -5,8 +5,10 @@ import org.agrona.DirectBuffer;
 /**
  * The node's interface to all client connections. Only the node thread polls it and sends on it.
  *
- * <p>A connection's requests arrive in the order in which they were sent, and replies leave in the order of
- * {@link #send}. Every delivered request must get a final reply that is not flagged partial, because unanswered
+ * <p>A connection's requests arrive in the order in which they were sent, except that an {@link IoReader} may answer
+ * or delay point reads. Replies leave in the order of {@link #send}.
+ *
+ * <p>Every delivered request must get a final reply that is not flagged partial, because unanswered
  * requests count against the connection's limit.
  */
 public interface ClientLink extends AutoCloseable {
@@ -83,6 +85,9 @@ public interface ClientLink extends AutoCloseable {
 
     /** Protects the caller's connection from eviction; see {@link ConnectionSlot}. */
     default void onAuthenticated(Caller caller) {}
+
+    /** From now on, each I/O thread offers its requests to a reader from this factory before the node gets them. */
+    default void readOnIoThreads(IoReader.Factory readers) {}
 
     /** Wakes the network threads for what was queued since the last flush. Called once a duty cycle. */
     void flush();

@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>One network thread owns it, except for {@link Egress}, which the node thread owns.
  */
-public final class LocalConnection implements Recipient {
+public final class LocalConnection implements Recipient, IoReader.Client {
     /** Longer replies arrive in several frames. */
     private static final int FRAME_LENGTH_MAX = 1024 * 1024;
 
@@ -72,8 +72,9 @@ public final class LocalConnection implements Recipient {
             return SendResult.CLOSED;
         }
         assert RequestFrame.isValid(request, offset, length + tail.capacity()) : "not a request";
-        Caller newCaller = caller.equals(lastCaller) ? null : caller;
-        if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length, tail)) {
+        long nowNs = loop.nowNs();
+        boolean isTaken = tail.capacity() == 0 && loop.offerToReader(this, caller, nowNs, request, offset, length);
+        if (!isTaken && !enqueue(caller, nowNs, request, offset, length, tail)) {
             if (onCapacity == null) {
                 loop.block(this);
                 loop.announce();
@@ -81,13 +82,36 @@ public final class LocalConnection implements Recipient {
             onCapacity = whenWritable;
             return SendResult.BACK_PRESSURED;
         }
-        lastCaller = caller;
-        if (RequestFrame.isAnswered(request, offset)) {
-            loop.enqueuedRequest();
-        } else {
-            loop.enqueued();
-        }
         return SendResult.QUEUED;
+    }
+
+    private boolean enqueue(
+            Caller caller, long nowNs, DirectBuffer request, int offset, int length, DirectBuffer tail) {
+        Caller newCaller = caller.equals(lastCaller) ? null : caller;
+        if (!link.ingress().offerRequest(id, newCaller, nowNs, request, offset, length, tail)) {
+            loop.onIngressFull();
+            return false;
+        }
+        lastCaller = caller;
+        loop.enqueuedRequest(request, offset);
+        return true;
+    }
+
+    @Override
+    public boolean passToNode(Caller caller, long receivedNs, DirectBuffer frame, int length) {
+        return isClosed || enqueue(caller, receivedNs, frame, 0, length, Ingress.NO_TAIL);
+    }
+
+    /** Only the node cuts a reply to a client's flow-control credit. */
+    @Override
+    public boolean canReply(long correlationId, int length) {
+        ReplyPace pace = paces.isEmpty() ? null : paces.get(correlationId);
+        return !isClosed && !isPaused && (pace == null || pace.frameLength() == ReplyPace.ANY_LENGTH);
+    }
+
+    @Override
+    public void reply(DirectBuffer frame, int length) {
+        handler.onReply(frame, 0, length);
     }
 
     /** Wakes the node for what was sent, once this thread has read all sockets that are ready. */

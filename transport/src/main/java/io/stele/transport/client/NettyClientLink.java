@@ -80,6 +80,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** Null without a TLS port. */
     private TlsAcceptor tlsAcceptor;
 
+    /** Null until the node has started. */
+    private volatile IoReader.Factory readers;
+
     private volatile boolean requiresAuthentication;
 
     private volatile boolean isQueueShort;
@@ -290,7 +293,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         for (NetworkLoop loop : loops) {
             loop.unblockIngress();
         }
-        return count;
+        return loops[0].eventLoop() == drivenLoop ? count + loops[0].takeReadCount() : count;
     }
 
     /** Driven links only: waits for network events, a {@link #wakeup} or the timeout. */
@@ -312,6 +315,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
      */
     public Runnable watch(DatagramChannel channel, Runnable onReadable) {
         return SocketWatch.begin((IoEventLoop) loops[0].eventLoop(), channel, onReadable);
+    }
+
+    @Override
+    public void readOnIoThreads(IoReader.Factory value) {
+        readers = value;
     }
 
     @Override
@@ -603,6 +611,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     ClientLinkContext context() {
         return context;
+    }
+
+    IoReader.Factory readers() {
+        return readers;
     }
 
     ConnectionTable table() {

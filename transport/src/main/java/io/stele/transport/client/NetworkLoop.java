@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.channel.EventLoop;
+import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.socket.RunFlag;
 import java.lang.invoke.VarHandle;
@@ -11,12 +12,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 
 /**
  * One network thread of the server: its connections, their outbox, and the connections that wait for the ingress ring.
  *
- * <p>As a task it drains the outbox. The node schedules that task at most once until it has run.
+ * <p>As a task it drains the outbox and gives the {@link IoReader} a turn. The node schedules that task at most once
+ * until it has run.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class NetworkLoop implements Runnable {
@@ -38,6 +41,7 @@ final class NetworkLoop implements Runnable {
     private final long partialBytesMax;
     private final long sweepIntervalNs;
     private final Runnable announceTask = this::announceNow;
+    private final Runnable laterTurnTask = this::runLaterTurn;
     private final RunFlag scheduled = new RunFlag();
     /** Set by the side that found a queue full. The other side wakes it when there is capacity. */
     private final AtomicBoolean isIngressBlocked = new AtomicBoolean();
@@ -59,6 +63,14 @@ final class NetworkLoop implements Runnable {
     private final ArrayList<ClientConnection> touched = new ArrayList<>();
     private final ArrayDeque<Recipient> blocked = new ArrayDeque<>();
     private final LongArrayList disconnected = new LongArrayList();
+    private IoReader reader = IoReader.NONE;
+
+    /** The unsent bytes of all {@link ReaderOutput}s of this thread. */
+    long readerBytes;
+
+    private int readCount;
+    private boolean isTurnDue;
+    private boolean isLaterTurnDue;
     private boolean hasEnqueued;
     private boolean isAnnounceDue;
     private boolean isSweeping;
@@ -161,19 +173,23 @@ final class NetworkLoop implements Runnable {
     @Override
     public void run() {
         scheduled.begin();
+        isTurnDue = false;
+        boolean wasIngressBlocked = isIngressBlocked.get() && isIngressBlocked.getAndSet(false);
         boolean isDrained = false;
         try {
             outbox.drain();
+            runReader();
             isDrained = true;
         } finally {
             if (!isDrained) { // one failing connection must not block the others' replies
+                isIngressBlocked.compareAndSet(false, wasIngressBlocked);
                 wake();
             }
         }
         for (int i = 0; i < touched.size(); i++) {
             ClientConnection connection = touched.get(i);
             connection.isTouched = false;
-            connection.channel.flush();
+            connection.readerOutput.flush();
             connection.resume();
         }
         touched.clear();
@@ -181,9 +197,47 @@ final class NetworkLoop implements Runnable {
         if (isOutboxBlocked.get() && isOutboxBlocked.getAndSet(false)) {
             nodeWakeup.run();
         }
-        if (isIngressBlocked.get()) {
+        if (wasIngressBlocked) {
             retryIngress();
         }
+        announce();
+    }
+
+    /** See {@link IoReader#offer}. */
+    boolean offerToReader(
+            IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+        if (reader == IoReader.NONE && link.readers() != null) {
+            reader = link.readers().open(this::wake, nodeWakeup);
+        }
+        if (!reader.offer(client, caller, receivedNs, frame, offset, length)) {
+            return false;
+        }
+        readCount++;
+        if (!isTurnDue) {
+            isTurnDue = true;
+            wake();
+        }
+        return true;
+    }
+
+    /** The requests that the reader has taken since the last call. */
+    int takeReadCount() {
+        int count = readCount;
+        readCount = 0;
+        return count;
+    }
+
+    /** A reader that has used up its time goes on in a scheduled task, after the loop has read its sockets. */
+    private void runReader() {
+        if (!isLaterTurnDue && reader.doWork() && !eventLoop.isShuttingDown()) {
+            isLaterTurnDue = true;
+            eventLoop.schedule(laterTurnTask, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void runLaterTurn() {
+        isLaterTurnDue = false;
+        run();
     }
 
     /** A scheduled task runs after the pending flushes, and after the loop has read its sockets. */
@@ -201,7 +255,6 @@ final class NetworkLoop implements Runnable {
     }
 
     private void retryIngress() {
-        isIngressBlocked.set(false);
         while (!disconnected.isEmpty()) {
             if (!link.ingress().offer(Ingress.DISCONNECTED, disconnected.getLong(0))) {
                 isIngressBlocked.set(true);
@@ -249,8 +302,8 @@ final class NetworkLoop implements Runnable {
         hasEnqueued = true;
     }
 
-    void enqueuedRequest() {
-        requestCount++;
+    void enqueuedRequest(DirectBuffer frame, int offset) {
+        requestCount += RequestFrame.isAnswered(frame, offset) ? 1 : 0;
         hasEnqueued = true;
     }
 
@@ -277,6 +330,11 @@ final class NetworkLoop implements Runnable {
 
     void block(Recipient connection) {
         blocked.add(connection);
+        onIngressFull();
+    }
+
+    /** Has this task run again once the node has drained the ring. */
+    void onIngressFull() {
         isIngressBlocked.set(true);
         // The node may have drained the ring before the flag was set, so wake it again.
         hasEnqueued = true;

@@ -25,8 +25,13 @@ public final class CycleQuota {
         cycleBeganNs = nowNs;
     }
 
+    /** The time that each kind may use in any case. */
+    public long shareNs() {
+        return quotaNs / KINDS;
+    }
+
     /** Whether work of one kind, which began at {@code beganNs} in this cycle, has to stop at {@code nowNs}. */
     public boolean isUsedUp(long beganNs, long nowNs) {
-        return nowNs - cycleBeganNs >= quotaNs && nowNs - beganNs >= quotaNs / KINDS;
+        return nowNs - cycleBeganNs >= quotaNs && nowNs - beganNs >= shareNs();
     }
 }

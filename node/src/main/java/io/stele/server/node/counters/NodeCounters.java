@@ -19,6 +19,7 @@ public final class NodeCounters {
     private final SnapshotTransfers snapshots = new SnapshotTransfers();
     private long connectionCount;
     private long rangeCount;
+    private long ioThreadReadCount;
     private long leaderChangeCount;
     private long failedProposalCount;
     private long failedReadIndexCount;
@@ -44,6 +45,16 @@ public final class NodeCounters {
 
     public void onRange() {
         rangeCount++;
+    }
+
+    public void onRangeOnIoThread() {
+        onRange();
+        ioThreadReadCount++;
+    }
+
+    /** The reads that I/O threads have answered from the key index. */
+    public long ioThreadReadCount() {
+        return ioThreadReadCount;
     }
 
     public void onLeaderChange() {

@@ -180,6 +180,10 @@ public final class Diagnostics {
 
     private void writeMetrics(MetricsWriter page) {
         stats.write(page);
+        page.counter(
+                "stele_io_thread_reads_total",
+                "Reads that I/O threads have answered from the key index.",
+                counters.ioThreadReadCount());
         slowRequests.write(page);
         page.counter(
                 "stele_tracing_exported_requests_total",

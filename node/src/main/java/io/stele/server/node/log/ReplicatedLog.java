@@ -19,6 +19,7 @@ import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.storage.file.FileStore;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalSalvage;
@@ -101,6 +102,10 @@ public final class ReplicatedLog {
     /** Whether a new cluster's members have yet to agree on its origin. Until then, its leader must propose nothing. */
     public boolean awaitsOrigin() {
         return metadata.origin().isProvisional();
+    }
+
+    public ClusterOrigin origin() {
+        return metadata.origin();
     }
 
     public MemberLevel level() {

@@ -127,6 +127,11 @@ final class AccessControl implements AutoCloseable {
         return passOrFail(request, denial(state, request));
     }
 
+    /** How long the caller is sure to have this principal in the current state. It counts as a use of its token. */
+    long remainingNs(Caller caller, Principal principal, long nowNs) {
+        return principal.equals(authenticator.identify(caller, nowNs)) ? authenticator.remainingNs(caller) : 0;
+    }
+
     void login(Envelope request, long nowNs) {
         AuthenticateRequestDecoder login = new AuthenticateRequestDecoder()
                 .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder());

@@ -80,6 +80,12 @@ final class Admission {
         return isLongRead ? Route.PROPOSE : route;
     }
 
+    /** Whether a local read has asked to see all that this member knows to be committed, and would not yet. */
+    boolean awaitsCommit(Envelope request) {
+        return state.machine().appliedIndex() < raft.commitIndex()
+                && router.awaitsCommit(request.buffer(), request.offset(), request.length());
+    }
+
     private Route tableRoute(Envelope request) {
         return router.route(request.type(), request.buffer(), request.offset(), request.length());
     }

@@ -98,7 +98,7 @@ final class FairShare implements ReplyMeter {
         Account account = billing.payer(request);
         boolean isBulk = isRead(type) || type.routeRule() == RouteRule.PROPOSE;
         if (isBulk || type == RequestType.LEASE_KEEP_ALIVE) {
-            contention.onActivity(account.share(), Account.cost(1, request.length(), 0), nowNs);
+            onActivity(request, nowNs);
         }
         boolean isLimited = request.origin() == Origin.CLIENT && (isBulk || type.permission() == Permission.WATCH);
         if (isLimited && !account.admits(limits.get(), isRead(type), nowNs)) {
@@ -115,6 +115,17 @@ final class FairShare implements ReplyMeter {
         }
         enqueue(backlog, request);
         return false;
+    }
+
+    /** Counts a request towards its account's load, and returns that account. */
+    Account onActivity(Envelope request, long nowNs) {
+        Account account = billing.payer(request);
+        contention.onActivity(account.share(), Account.cost(1, request.length(), 0), nowNs);
+        return account;
+    }
+
+    boolean isHeavy(Account account) {
+        return contention.isHeavy(account.share());
     }
 
     private static boolean isRead(RequestType type) {

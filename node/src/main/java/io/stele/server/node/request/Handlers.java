@@ -33,6 +33,7 @@ final class Handlers {
             LeaseRequests leases,
             MemberRequests members,
             LinearizableReads reads,
+            LinearizableReads committedReads,
             HeldRequests held,
             HeldRequests heldChanges,
             AccessControl access,
@@ -198,6 +199,9 @@ final class Handlers {
 
     private void cancel(long connectionId, long correlationId) {
         Envelope found = shared.reads.remove(connectionId, correlationId);
+        if (found == null) {
+            found = shared.committedReads.remove(connectionId, correlationId);
+        }
         if (found == null) {
             found = shared.held.remove(connectionId, correlationId);
         }

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.read.ReadTickets;
 import io.stele.transport.client.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
  *
  * <p>The reads of one duty cycle form a batch and share one read index request. A batch is served when Raft has
  * confirmed its index and the state machine has applied it. Batches are confirmed in any order and served in order.
+ * Reads that wait on an I/O thread join a batch with a {@linkplain ReadTickets ticket}.
  */
 final class LinearizableReads {
     /** Heap bytes of the waiting reads, not counting the last one added. */
@@ -42,6 +44,7 @@ final class LinearizableReads {
     private final class Batch {
         private final RequestQueue<Envelope> reads = RequestQueue.of(account);
         private long requestId;
+        private long ticket;
         private long readIndex;
         private long closedNs;
         private long confirmedNs;
@@ -51,6 +54,7 @@ final class LinearizableReads {
     private final MemoryAccount account = new MemoryAccount(BYTES_MAX);
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
     private final ArrayDeque<Batch> free = new ArrayDeque<>();
+    private final ReadTickets tickets = new ReadTickets();
     private Batch open;
     private final long firstRequestId;
     private long nextRequestId;
@@ -58,6 +62,10 @@ final class LinearizableReads {
     LinearizableReads(long firstRequestId) {
         this.firstRequestId = firstRequestId;
         nextRequestId = firstRequestId;
+    }
+
+    ReadTickets tickets() {
+        return tickets;
     }
 
     /** Whether the ID is that of one of this queue's batches. */
@@ -76,12 +84,16 @@ final class LinearizableReads {
         if (account.isFull()) {
             return false;
         }
-        if (open == null) {
-            open = free.isEmpty() ? new Batch() : free.poll();
-        }
+        openBatch();
         request.enter(Stage.REPLICATION, nowNs);
         open.reads.add(request.retain());
         return true;
+    }
+
+    private void openBatch() {
+        if (open == null) {
+            open = free.isEmpty() ? new Batch() : free.poll();
+        }
     }
 
     /** Removes a read that its client has cancelled; null if it does not wait here. */
@@ -95,11 +107,13 @@ final class LinearizableReads {
 
     /** Whether reads were added since the last {@link #closeBatch}, and their batch may end now. */
     boolean wantsClosing() {
-        return open != null && waiting.size() < BATCHES_MAX;
+        return (open != null || tickets.isWanted()) && waiting.size() < BATCHES_MAX;
     }
 
     /** Ends the batch, and returns the ID under which to request its read index. */
     long closeBatch(long nowNs) {
+        openBatch();
+        open.ticket = tickets.close();
         open.closedNs = nowNs;
         open.requestId = nextRequestId;
         open.readIndex = UNCONFIRMED;
@@ -137,6 +151,7 @@ final class LinearizableReads {
                 workCount += server.serve(poll(batch));
             }
             if (batch.reads.isEmpty()) {
+                tickets.onServed(batch.ticket);
                 recycle(waiting.poll());
                 batch = waiting.peek();
             }
@@ -193,6 +208,7 @@ final class LinearizableReads {
     }
 
     private void drain(Batch batch, Consumer<Envelope> to) {
+        tickets.onFailed(batch.ticket);
         while (!batch.reads.isEmpty()) {
             to.accept(poll(batch));
         }

@@ -3,6 +3,7 @@ package io.stele.server.node.request;
 import io.stele.consensus.Proposer;
 import io.stele.machine.request.Permission;
 import io.stele.machine.request.RequestType;
+import io.stele.machine.request.Route;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.counters.NodeCounters;
@@ -18,6 +19,8 @@ import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.LineageCheck;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.read.HitReader;
+import io.stele.server.node.read.ViewPublisher;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
@@ -40,6 +43,8 @@ import org.agrona.DirectBuffer;
  *       read:   execute, locally or after a read index
  *       write:  forward to the leader, or check the quota → propose → WAL → commit → authorize → apply → reply
  * </pre>
+ *
+ * <p>Once a caller's read has taken that path, the I/O threads answer its hits: see {@link IoThreadReads}.
  */
 public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Requests polled in one cycle; bounds how long the other phases wait. */
@@ -59,6 +64,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final AccessControl access;
     private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
     private final LinearizableReads reads;
+
+    /** Reads whose client confirms the leadership itself. Their read index is this member's commit index. */
+    private final LinearizableReads committedReads = new LinearizableReads(0);
+
+    private final ViewPublisher views;
+    private final IoThreadReads ioThreads;
     private final HeldRequests held;
 
     /** Administrative changes can wait for seconds under a healthy leader, and must not delay other requests. */
@@ -137,6 +148,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                         leases,
                         members,
                         reads,
+                        committedReads,
                         held,
                         heldChanges,
                         access,
@@ -149,6 +161,23 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 config,
                 state,
                 time);
+        views = new ViewPublisher(log, state);
+        ioThreads = new IoThreadReads(readerContext(config), state, access, fairShare, responder, diagnostics, time);
+        clients.readOnIoThreads(ioThreads);
+    }
+
+    private HitReader.Context readerContext(NodeConfig config) {
+        return new HitReader.Context(
+                raft.memberId(),
+                views,
+                reads.tickets(),
+                time.source(),
+                time.quota().shareNs(),
+                config.electionTimeoutNs());
+    }
+
+    public ViewPublisher views() {
+        return views;
     }
 
     /** Moves password and signature checks to threads. A node that runs without threads never calls it. */
@@ -232,10 +261,18 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                         || request.type().permission() == Permission.PUBLIC
                         || request.wasAuthorized()
                 : "a client's " + request.type() + " was routed without authorization";
-        switch (admission.route(request)) {
+        Route route = admission.route(request);
+        if (route != Route.PROPOSE && (request.type() == RequestType.RANGE || request.type() == RequestType.TXN)) {
+            ioThreads.onAdmitted(request, nowNs);
+        }
+        switch (route) {
             case LOCAL -> {
-                request.enter(Stage.APPLY, nowNs);
-                execute(request, nowNs);
+                if (!admission.awaitsCommit(request)) {
+                    request.enter(Stage.APPLY, nowNs);
+                    execute(request, nowNs);
+                } else if (!committedReads.add(request, nowNs)) {
+                    responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+                }
             }
             case READ_INDEX -> awaitReadIndex(request, nowNs);
             case LEADER_READ_INDEX -> {
@@ -261,6 +298,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private int execute(Envelope request, long nowNs) {
         assert !state.isFenced() || admission.isServedDespiteCorruption(request)
                 : "a fenced member is about to serve " + request.type();
+        if (request.type() == RequestType.METRICS || request.type() == RequestType.DIAGNOSTICS) {
+            ioThreads.countAnswered();
+        }
         return handlers.execute(request, nowNs);
     }
 
@@ -310,6 +350,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Polls clients. Under back pressure it does not: the ingress ring fills and clients wait. */
     public int poll(long nowNs) {
         fairShare.onCycle(nowNs);
+        ioThreads.countAnswered();
         if (!hasCapacity()) {
             return 0;
         }
@@ -333,6 +374,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         }
         workCount += held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
         workCount += fairShare.doWork(hasCapacity, nowNs);
+        ioThreads.removeOldPermits(nowNs);
+        if (committedReads.wantsClosing()) {
+            committedReads.onConfirmed(committedReads.closeBatch(nowNs), raft.commitIndex(), nowNs);
+            workCount++;
+        }
         return workCount + requestReadIndex(reads, nowNs) + requestReadIndex(keepAlives.unconfirmed(), nowNs);
     }
 
@@ -356,6 +402,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     public int serve(long nowNs) {
         return keepAlives.doWork()
                 + reads.serve(state.machine().appliedIndex(), readServer)
+                + committedReads.serve(state.machine().appliedIndex(), readServer)
+                + ioThreads.wakeReaders(false)
                 + forwarded.doWork(nowNs)
                 + responder.retry();
     }
@@ -377,6 +425,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         longReplies.giveWay(spaceClaims, nowNs);
         return completions.expire(nowNs)
                 + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
+                + committedReads.expire(nowNs - Envelope.TIMEOUT_NS, readServer)
+                + ioThreads.wakeReaders(true)
                 + keepAlives.expire(nowNs)
                 + leases.expire(nowNs);
     }
@@ -420,6 +470,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     public void afterSnapshotInstall() {
+        views.publishState();
         completions.onSnapshotInstalled(state.machine().appliedIndex());
         watches.onStateReplaced();
     }
@@ -427,6 +478,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     public void onFenced() {
         handlers.abortScans();
         reads.dropAll(readServer);
+        committedReads.dropAll(readServer);
         keepAlives.dropAll();
     }
 

@@ -50,11 +50,19 @@ public final class Account {
         return watches;
     }
 
-    /** Counts a request against the limits; false if it is over them. A burst may use the allowance of one second. */
+    /** Whether it has a limit on requests or on bytes read. */
     @SuppressWarnings("ReferenceEquality")
-    public boolean admits(UserLimits current, boolean isRead, long nowNs) {
+    public boolean isLimited(UserLimits current, long nowNs) {
         if (current != limits) {
             adopt(current, nowNs);
+        }
+        return limit.requestsPerSecond() != Limit.UNLIMITED || limit.readBytesPerSecond() != Limit.UNLIMITED;
+    }
+
+    /** Counts a request against the limits; false if it is over them. A burst may use the allowance of one second. */
+    public boolean admits(UserLimits current, boolean isRead, long nowNs) {
+        if (!isLimited(current, nowNs)) {
+            return true;
         }
         if (isRead && readDelayNs(nowNs) > 0) {
             return false;

@@ -11,6 +11,7 @@ public final class SimClient {
     private final long connectionId;
     private final ArrayDeque<byte[]> received = new ArrayDeque<>();
     final ArrayDeque<byte[]> unflushed = new ArrayDeque<>();
+    final SimClientLink.ServerEnd serverEnd;
     long queuedBytes;
     int inFlightCount;
     private boolean isClosed;
@@ -19,6 +20,7 @@ public final class SimClient {
 
     SimClient(SimClientLink link, long connectionId) {
         this.link = link;
+        serverEnd = link.new ServerEnd(this);
         this.connectionId = connectionId;
     }
 
@@ -69,6 +71,12 @@ public final class SimClient {
     /** Why the server ended the connection; null while it has not. */
     public GoodbyeReason reason() {
         return reason;
+    }
+
+    /** A reply of the I/O thread, which does not wait for the node's flush. */
+    void deliver(byte[] frame) {
+        queuedBytes += frame.length;
+        received.add(frame);
     }
 
     void flush() {

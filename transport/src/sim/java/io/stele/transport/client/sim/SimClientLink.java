@@ -7,6 +7,7 @@ import io.stele.transport.SendResult;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.IoReader;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,11 +20,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * An in-memory client link without threads, clock or randomness, so only the order of calls decides what happens.
  * Requests can be polled as soon as they are sent, and replies received after {@link #flush}. A cut connection loses
  * the frames in flight in both directions.
+ *
+ * <p>Each poll begins with a turn of the simulated I/O thread. {@link #runIoThread} gives it one at any other moment.
  */
 public final class SimClientLink implements ClientLink {
     private static final int FRAME_LENGTH_MAX = 4 * 1024 * 1024;
 
-    private record Event(Kind kind, SimClient client, Caller caller, DirectBuffer frame) {}
+    private record Event(Kind kind, SimClient client, Caller caller, DirectBuffer frame, long receivedNs) {}
 
     private enum Kind {
         CONNECTED,
@@ -38,7 +41,15 @@ public final class SimClientLink implements ClientLink {
     /** In the order of connecting. Iterating the map instead would not be deterministic. */
     private final List<SimClient> connected = new ArrayList<>();
 
+    /** What the I/O thread has passed on, and the node has not polled. */
+    private final ArrayDeque<Event> forNode = new ArrayDeque<>();
+
+    private IoReader reader = IoReader.NONE;
+    private boolean isTurnDue;
+    private boolean isInTurn;
+    private boolean isNodeWoken;
     private long lastId;
+    private long receivedNs;
     private Caller caller = Caller.ANONYMOUS;
 
     /** The limits are per connection: unanswered requests, and bytes of unsent replies. */
@@ -52,43 +63,84 @@ public final class SimClientLink implements ClientLink {
         SimClient client = new SimClient(this, ++lastId);
         clients.put(client.connectionId(), client);
         connected.add(client);
-        events.add(new Event(Kind.CONNECTED, client, null, null));
+        events.add(new Event(Kind.CONNECTED, client, null, null, 0));
         return client;
     }
 
     @Override
-    public int poll(ClientHandler handler, int limit) {
-        if (events.isEmpty()) {
-            return 0;
+    public void readOnIoThreads(IoReader.Factory readers) {
+        reader = readers.open(() -> isTurnDue = true, () -> isNodeWoken = true);
+    }
+
+    /**
+     * One turn of the I/O thread: it takes the requests that were sent, and answers those that it can. Returns whether
+     * there was anything to do. A call from within a turn does nothing.
+     */
+    public boolean runIoThread() {
+        if (isInTurn || (events.isEmpty() && !isTurnDue)) {
+            return false;
         }
-        int count = 0;
-        ArrayDeque<Event> heldBack = new ArrayDeque<>();
-        while (count < limit && !events.isEmpty()) {
+        isInTurn = true;
+        try {
+            boolean hasWork = readSockets() || isTurnDue;
+            isTurnDue = false;
+            boolean hasMore = reader.doWork();
+            isTurnDue |= hasMore;
+            return hasWork;
+        } finally {
+            isInTurn = false;
+        }
+    }
+
+    private boolean readSockets() {
+        boolean hasRead = false;
+        for (int left = events.size(); left > 0; left--) {
             Event event = events.poll();
             SimClient client = event.client();
-            long id = client.connectionId();
+            if (event.kind() != Kind.REQUEST) {
+                forNode.add(event);
+            } else if (!client.isClosed() && client.inFlightCount >= inFlightMax) {
+                events.add(event);
+            } else if (!client.isClosed()) {
+                hasRead = true;
+                DirectBuffer frame = event.frame();
+                client.inFlightCount += RequestFrame.isAnswered(frame, 0) ? 1 : 0;
+                if (!reader.offer(client.serverEnd, event.caller(), 0, frame, 0, frame.capacity())) {
+                    forNode.add(event);
+                }
+            }
+        }
+        return hasRead;
+    }
+
+    @Override
+    public int poll(ClientHandler handler, int limit) {
+        boolean hasWorked = runIoThread() || isNodeWoken;
+        isNodeWoken = false;
+        int count = 0;
+        while (count < limit && !forNode.isEmpty()) {
+            Event event = forNode.poll();
+            long id = event.client().connectionId();
             switch (event.kind()) {
                 case CONNECTED -> handler.onConnected(id);
                 case DISCONNECTED -> handler.onDisconnected(id);
                 case REQUEST -> {
-                    if (client.isClosed()) {
+                    if (event.client().isClosed()) {
                         continue;
                     }
-                    if (client.inFlightCount >= inFlightMax) {
-                        heldBack.add(event);
-                        continue;
-                    }
-                    client.inFlightCount += RequestFrame.isAnswered(event.frame(), 0) ? 1 : 0;
                     caller = event.caller();
+                    receivedNs = event.receivedNs();
                     handler.onRequest(id, event.frame(), 0, event.frame().capacity());
                 }
             }
             count++;
         }
-        while (!heldBack.isEmpty()) {
-            events.addFirst(heldBack.pollLast());
-        }
-        return count;
+        return Math.max(count, hasWorked ? 1 : 0);
+    }
+
+    @Override
+    public long receivedNs() {
+        return receivedNs;
     }
 
     @Override
@@ -117,6 +169,9 @@ public final class SimClientLink implements ClientLink {
 
     @Override
     public void flush() {
+        if (isTurnDue) {
+            runIoThread();
+        }
         for (int i = 0; i < connected.size(); i++) {
             connected.get(i).flush(); // no iterator, since this runs in every cycle
         }
@@ -149,6 +204,7 @@ public final class SimClientLink implements ClientLink {
             close(client.connectionId(), GoodbyeReason.CLOSING.value(), "server stopped");
         }
         events.clear();
+        forNode.clear();
     }
 
     void offer(SimClient client, Caller sender, byte[] frame) {
@@ -157,13 +213,49 @@ public final class SimClientLink implements ClientLink {
         if (refusal != null) {
             throw new MalformedMessageException("a simulated client sent nonsense: " + refusal);
         }
-        events.add(new Event(Kind.REQUEST, client, sender, view));
+        events.add(new Event(Kind.REQUEST, client, sender, view, 0));
+    }
+
+    /** A connection as the I/O thread's reader sees it. */
+    final class ServerEnd implements IoReader.Client {
+        private final SimClient client;
+
+        ServerEnd(SimClient client) {
+            this.client = client;
+        }
+
+        @Override
+        public long id() {
+            return client.connectionId();
+        }
+
+        @Override
+        public boolean canReply(long correlationId, int length) {
+            return !client.isClosed() && client.queuedBytes + length <= queueBytesMax;
+        }
+
+        @Override
+        public void reply(DirectBuffer frame, int length) {
+            client.inFlightCount--;
+            client.deliver(copy(frame, length));
+        }
+
+        @Override
+        public boolean passToNode(Caller sender, long readNs, DirectBuffer frame, int length) {
+            return forNode.add(new Event(Kind.REQUEST, client, sender, new UnsafeBuffer(copy(frame, length)), readNs));
+        }
+
+        private static byte[] copy(DirectBuffer frame, int length) {
+            byte[] bytes = new byte[length];
+            frame.getBytes(0, bytes);
+            return bytes;
+        }
     }
 
     void remove(SimClient client) {
         if (clients.remove(client.connectionId()) != null) {
             connected.remove(client);
-            events.add(new Event(Kind.DISCONNECTED, client, null, null));
+            events.add(new Event(Kind.DISCONNECTED, client, null, null, 0));
         }
     }
 }

@@ -1,0 +1,43 @@
+package io.stele.server.node.read;
+
+import io.stele.machine.auth.Principal;
+import io.stele.machine.auth.ReadableKeys;
+/**
+ * The node's decision that I/O threads may answer one caller's reads of these keys. It holds within one view, and only
+ * while the node renews it, because a token can expire without a log entry.
+ */
+public final class ReadPermit {
+    private final Principal principal;
+    private final ReadableKeys keys;
+    private volatile long expiresNs;
+    private volatile boolean isHeavy;
+
+    /** It is not valid before {@link #renew}. */
+    public ReadPermit(Principal principal, ReadableKeys keys, long nowNs) {
+        this.principal = principal;
+        this.keys = keys;
+        expiresNs = nowNs;
+    }
+
+    public Principal principal() {
+        return principal;
+    }
+
+    /** {@code isAccountHeavy}: whether other callers' reads go first. */
+    public void renew(long untilNs, boolean isAccountHeavy) {
+        isHeavy = isAccountHeavy;
+        expiresNs = untilNs;
+    }
+
+    public boolean isExpired(long nowNs) {
+        return nowNs - expiresNs >= 0;
+    }
+
+    boolean isHeavy() {
+        return isHeavy;
+    }
+
+    ReadableKeys keys() {
+        return keys;
+    }
+}
