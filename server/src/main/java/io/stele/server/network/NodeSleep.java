@@ -5,8 +5,8 @@ import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
 
 /**
- * How the idle node thread sleeps until a client request or a peer packet arrives. If it serves clients itself, it
- * sleeps in their event loop; otherwise it parks and the I/O threads wake it.
+ * How the idle node thread sleeps until a client request or a peer packet arrives. It sleeps in its own event loop,
+ * which has the peers' sockets. That loop has the clients' too, unless I/O threads serve them and wake the node.
  */
 public final class NodeSleep {
     private final NettyClientLink link;
@@ -21,19 +21,16 @@ public final class NodeSleep {
      */
     public NodeSleep(ClientLinkContext context, int ioThreads, long yieldNs, long sleepNsMax, PeerSockets peers) {
         context.localWakeup(this::wake);
-        if (ioThreads == 0) {
-            link = new NettyClientLink(context.driven(true));
-            idle = new ParkingIdleStrategy(yieldNs, sleepNsMax, timeoutNs -> await(timeoutNs, peers), link::wakeup);
-            peers.watchWith((channel, onPacket) -> link.watch(channel, () -> {
-                onPacket.run();
-                idle.endSleep();
-            }));
-        } else {
-            idle = new ParkingIdleStrategy(yieldNs, sleepNsMax);
-            link = new NettyClientLink(context.loopCount(ioThreads).wakeup(idle::wake));
-            // The callback may run only on the node thread, so just wake that thread, which polls peers every cycle.
-            peers.watchWith((channel, onPacket) -> link.watch(channel, idle::endSleep));
+        if (ioThreads > 0) {
+            context.loopCount(ioThreads).wakeup(this::wake);
         }
+        idle = new ParkingIdleStrategy(
+                yieldNs, sleepNsMax, timeoutNs -> await(timeoutNs, peers), () -> link().wakeup());
+        link = new NettyClientLink(context.driven(true));
+        peers.watchWith((channel, onPacket) -> link.watch(channel, () -> {
+            onPacket.run();
+            idle.endSleep();
+        }));
         peers.wakeWith(idle::endSleep);
     }
 

@@ -180,11 +180,10 @@ public final class ServerOptions {
 
     @Option(
             names = "--io-threads",
-            defaultValue = "0",
             paramLabel = "N",
-            description = "Threads for native client connections. With 0, the node thread serves them (default:"
-                    + " ${DEFAULT-VALUE}).")
-    private int ioThreads;
+            description = "Threads that serve native connections and answer their gets. With 0, the node thread does"
+                    + " (default: half of the cores, at most 8; 0 on fewer than 4 cores).")
+    private int ioThreads = IoThreads.forThisHost();
 
     @Option(
             names = "--threading-mode",

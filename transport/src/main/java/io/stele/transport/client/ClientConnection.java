@@ -215,7 +215,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             collected = bytes;
         } else {
             bytes.release();
-            loop.releasePartial(capacity, isCollectedUnauthenticated);
+            loop.partialFrames.release(capacity, isCollectedUnauthenticated);
         }
     }
 
@@ -534,7 +534,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         collected.writeBytes(received);
         received.release();
-        loop.releasePartial(before, isCollectedUnauthenticated);
+        loop.partialFrames.release(before, isCollectedUnauthenticated);
         if (!reserveCollected()) {
             overloaded();
             return false;
@@ -544,7 +544,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private boolean reserveCollected() {
         isCollectedUnauthenticated = ConnectionSlot.isUnauthenticated(channel);
-        return loop.reservePartial(collected.capacity(), isCollectedUnauthenticated);
+        return loop.partialFrames.reserve(collected.capacity(), isCollectedUnauthenticated);
     }
 
     private int growthMax() {
@@ -558,7 +558,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private void releaseCollected() {
         if (collected != null) {
-            loop.releasePartial(collected.capacity(), isCollectedUnauthenticated);
+            loop.partialFrames.release(collected.capacity(), isCollectedUnauthenticated);
             collected.release();
             collected = null;
         }

@@ -127,7 +127,7 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /** The number of network threads. With 0, one on up to 4 cores, else a quarter of the cores, at most 8. */
+    /** The number of network threads. With 0, the polling thread of a {@link #driven} link, else one. */
     public ClientLinkContext loopCount(int value) {
         loopCount = value;
         return this;
@@ -140,8 +140,8 @@ public final class ClientLinkContext {
     }
 
     /**
-     * If true, there is no network thread. The polling thread does the I/O inside {@code poll} and {@code flush}, and
-     * waits in {@link NettyClientLink#await} when idle.
+     * If true, the polling thread has an event loop, which it runs inside {@code poll}, and in which it waits in {@link
+     * NettyClientLink#await} when idle. Without a {@link #loopCount}, that loop also serves the clients.
      */
     public ClientLinkContext driven(boolean value) {
         driven = value;
@@ -271,13 +271,6 @@ public final class ClientLinkContext {
         }
         require(inFlightMax > 0, "inFlightMax must be positive");
         require(connectionQueueBytesMax > 0 && queueBytesMax > 0 && partialBytesMax > 0, "limits must be positive");
-        if (loopCount <= 0) {
-            int cores = Runtime.getRuntime().availableProcessors();
-            loopCount = cores <= 4 ? 1 : Math.min(8, cores / 4);
-        }
-        if (driven) {
-            loopCount = 1;
-        }
     }
 
     int frameLengthMax() {

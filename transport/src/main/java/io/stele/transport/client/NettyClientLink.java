@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -58,6 +57,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final ConnectionTable table;
     private final Ingress ingress;
     private final SharedPool sharedPool;
+    private final PartialFrames partialFrames;
     private final NetworkThreads threads;
     private final ManualIoEventLoop drivenLoop;
     private final DrivenLoop driver;
@@ -110,15 +110,16 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         peerLimit = new ConnectionLimit(peersMax, peersMax / 2, peerPorts);
         metricsLimit = new ConnectionLimit(metricsMax, metricsMax, metricsPorts);
         table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
-        threads = new NetworkThreads(
-                "stele-net", context.loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
+        partialFrames = new PartialFrames(context.partialBytesMax);
+        int loopCount = Math.max(1, context.loopCount);
+        threads = new NetworkThreads("stele-net", loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
         threads.start(); // Netty would wait forever for a bind on a thread that cannot start
         ingress = new Ingress(
                 ClientLinkContext.RING_CAPACITY, ClientLinkContext.LONG_FRAME_BYTES_MAX, context.localAllocator);
         drivenLoop = context.driven ? threads.drivenLoop() : null;
         driver = context.driven ? new DrivenLoop(drivenLoop) : null;
-        NetworkLoop[] own = new NetworkLoop[context.loopCount];
-        if (context.driven) {
+        NetworkLoop[] own = new NetworkLoop[loopCount];
+        if (isServedByPoller()) {
             own[0] = new NetworkLoop(this, drivenLoop, false);
         } else {
             int index = 0;
@@ -189,7 +190,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     private EventLoopGroup servingLoops() {
-        return context.driven ? drivenLoop : threads.group();
+        return isServedByPoller() ? drivenLoop : threads.group();
+    }
+
+    private boolean isServedByPoller() {
+        return context.driven && context.loopCount <= 0;
     }
 
     private void addConnection(ListenPoint point, Channel channel) {
@@ -293,7 +298,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         for (NetworkLoop loop : loops) {
             loop.unblockIngress();
         }
-        return loops[0].eventLoop() == drivenLoop ? count + loops[0].takeReadCount() : count;
+        return isServedByPoller() ? count + loops[0].takeReadCount() : count;
     }
 
     /** Driven links only: waits for network events, a {@link #wakeup} or the timeout. */
@@ -308,13 +313,13 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     /**
-     * Calls back, on a network thread, when a datagram arrives on a socket that another component reads. On a driven
-     * link that is the driving thread, and it ends an {@link #await}.
+     * Driven links only: calls back on the polling thread when a datagram arrives on a socket that another component
+     * reads. That ends an {@link #await}.
      *
      * @return a task that stops watching; run it before closing the socket
      */
     public Runnable watch(DatagramChannel channel, Runnable onReadable) {
-        return SocketWatch.begin((IoEventLoop) loops[0].eventLoop(), channel, onReadable);
+        return SocketWatch.begin(drivenLoop, channel, onReadable);
     }
 
     @Override
@@ -495,7 +500,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     private void wake(NetworkLoop loop) {
-        if (drivenLoop == null || loop.isForeign()) {
+        if (loop.eventLoop() != drivenLoop) {
             loop.wake();
         } else {
             loop.run();
@@ -615,6 +620,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     IoReader.Factory readers() {
         return readers;
+    }
+
+    PartialFrames partialFrames() {
+        return partialFrames;
     }
 
     ConnectionTable table() {

@@ -38,7 +38,7 @@ final class NetworkLoop implements Runnable {
     private final Outbox outbox = new Outbox(OUTBOX_CAPACITY);
     private final Handshakes handshakes;
     private final boolean isForeign;
-    private final long partialBytesMax;
+    final PartialFrames partialFrames;
     private final long sweepIntervalNs;
     private final Runnable announceTask = this::announceNow;
     private final Runnable laterTurnTask = this::runLaterTurn;
@@ -74,8 +74,6 @@ final class NetworkLoop implements Runnable {
     private boolean hasEnqueued;
     private boolean isAnnounceDue;
     private boolean isSweeping;
-    private long partialBytes;
-    private long unauthenticatedBytes;
     private long requestCount;
 
     /** {@code isForeign}: the loop belongs to an in-process client, not to the link or the node. */
@@ -86,7 +84,7 @@ final class NetworkLoop implements Runnable {
         this.link = link;
         this.eventLoop = eventLoop;
         this.handshakes = new Handshakes(context);
-        this.partialBytesMax = Math.max(1, context.partialBytesMax / context.loopCount);
+        partialFrames = isForeign ? new PartialFrames(context.partialBytesMax) : link.partialFrames();
         long shortestNs = Math.min(
                 Math.min(context.handshakeTimeoutNs, context.frameTimeoutNs),
                 Math.min(
@@ -349,19 +347,6 @@ final class NetworkLoop implements Runnable {
             hasEnqueued = true;
         }
         announce();
-    }
-
-    /** Unauthenticated connections may take half of the budget. Counts the bytes even if it returns false. */
-    boolean reservePartial(int length, boolean isUnauthenticated) {
-        partialBytes += length;
-        unauthenticatedBytes += isUnauthenticated ? length : 0;
-        return partialBytes <= partialBytesMax && (!isUnauthenticated || unauthenticatedBytes <= partialBytesMax / 2);
-    }
-
-    void releasePartial(int length, boolean isUnauthenticated) {
-        unauthenticatedBytes -= isUnauthenticated ? length : 0;
-        partialBytes -= length;
-        assert partialBytes >= 0;
     }
 
     void add(ClientConnection connection) {

@@ -12,7 +12,7 @@
  *       capacity.
  *   <li>Slow readers share a dynamic limit. A connection may queue as many bytes as remain free overall, so slow
  *       readers cannot starve the others.
- *   <li>By default the node thread drives the sockets ({@code --io-threads 0}). On few cores a thread hand-off costs
+ *   <li>On few cores the node thread drives the sockets ({@code --io-threads 0}). There a thread hand-off costs
  *       more than the work, and spinning takes the core from the thread being waited for.
  * </ul>
  */

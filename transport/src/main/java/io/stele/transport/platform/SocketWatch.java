@@ -24,7 +24,7 @@ public final class SocketWatch {
     private SocketWatch() {}
 
     /** Calls back on the loop when the socket becomes readable, if that is supported. Returns a task that stops it. */
-    public static Runnable begin(IoEventLoop loop, DatagramChannel channel, Runnable onReadable) {
+    public static Runnable begin(ManualIoEventLoop loop, DatagramChannel channel, Runnable onReadable) {
         if (loop.isCompatible(NioWatch.class)) {
             return register(loop, channel, new NioWatch(channel, onReadable), NioIoOps.READ);
         }
@@ -32,10 +32,7 @@ public final class SocketWatch {
         if (descriptor < 0 || !loop.isCompatible(EpollWatch.class)) {
             return () -> {};
         }
-        // A loop with a thread of its own would spin until the socket's owner has read it, so it is edge-triggered.
-        EpollIoOps interest =
-                loop instanceof ManualIoEventLoop ? EpollIoOps.EPOLLIN : EpollIoOps.EPOLLIN.with(EpollIoOps.EPOLLET);
-        return register(loop, channel, new EpollWatch(descriptor, onReadable), interest);
+        return register(loop, channel, new EpollWatch(descriptor, onReadable), EpollIoOps.EPOLLIN);
     }
 
     private static Runnable register(IoEventLoop loop, DatagramChannel channel, IoHandle handle, IoOps interest) {

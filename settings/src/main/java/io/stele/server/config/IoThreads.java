@@ -1,0 +1,26 @@
+package io.stele.server.config;
+
+/** The default of {@code --io-threads}. It is fixed at the start, and follows a container's limits. */
+final class IoThreads {
+    /** With fewer, a hand-off between two threads costs more than it frees. */
+    private static final int CORES_MIN = 4;
+
+    private static final int COUNT_MAX = 8;
+
+    /** Each thread has buffers of its own, so a member with little memory gets few, however many cores it has. */
+    private static final long HEAP_BYTES_PER_THREAD = 30L * 1024 * 1024;
+
+    private IoThreads() {}
+
+    static int forThisHost() {
+        return count(
+                Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory());
+    }
+
+    /** The other half of the cores is for the node, the peers, the gateway and the disk. */
+    static int count(int cores, long heapBytes) {
+        return cores < CORES_MIN
+                ? 0
+                : (int) Math.min(Math.min(cores / 2, COUNT_MAX), heapBytes / HEAP_BYTES_PER_THREAD);
+    }
+}
