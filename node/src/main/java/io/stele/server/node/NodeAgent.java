@@ -459,7 +459,7 @@ public final class NodeAgent implements Agent {
         views.publishStop();
         traffic.close();
         backup.unpin();
-        CloseHelper.closeAll(pipeline, peers);
+        CloseHelper.closeAll(peers, pipeline); // the peers' sockets are watched in the client link's event loop
     }
 
     @Override
