@@ -12,10 +12,12 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PingRequestEncoder;
+import io.stele.transport.codec.ProbeRequestEncoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,6 +113,65 @@ class ClientConnectionTest {
         }
         assertEquals(pings, pongs, "all are answered once they are read");
         assertTrue(channel.config().isAutoRead());
+    }
+
+    /** Answers each request at once with a reply of 1,000 bytes. */
+    private static final class EagerReader implements IoReader {
+        private int replyCount;
+
+        @Override
+        public boolean offer(
+                IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
+            replyCount++;
+            client.reply(new UnsafeBuffer(new byte[1000]), 1000);
+            return true;
+        }
+
+        @Override
+        public boolean doWork() {
+            return false;
+        }
+    }
+
+    private EagerReader sendProbes(int count) {
+        EagerReader reader = new EagerReader();
+        link.readOnIoThreads((wakeReader, wakeNode) -> reader);
+        UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
+        int length = new ProbeRequestEncoder()
+                .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
+                .limit();
+        for (int i = 0; i < count; i++) {
+            channel.writeInbound(bytes(SocketPeer.framed(message, 0, length)));
+        }
+        return reader;
+    }
+
+    @Test
+    void shouldBoundTheReadersRepliesToAClientThatReadsNone() {
+        FullSocket socket = open();
+        EagerReader reader = sendProbes(3000);
+
+        assertTrue(reader.replyCount < 200, reader.replyCount + " replies are unsent");
+        assertFalse(channel.config().isAutoRead());
+        assertFalse(connection.canReply(1, 100));
+        while (!socket.messages.isEmpty()) {
+            socket.takeOne();
+            channel.runPendingTasks();
+        }
+        assertEquals(3000, reader.replyCount, "all are answered once they are read");
+        assertEquals(0, connection.loop.readerBytes);
+        assertTrue(channel.config().isAutoRead());
+    }
+
+    @Test
+    void shouldCloseAClientThatLeavesTheReadersRepliesUnread() {
+        FullSocket socket = open();
+        sendProbes(1);
+
+        connection.sweep(System.nanoTime() + STALL_NS + 1);
+
+        assertEquals(1, link.goodbyeCount(GoodbyeReason.SLOW_READER));
+        socket.takeOne();
     }
 
     @Test

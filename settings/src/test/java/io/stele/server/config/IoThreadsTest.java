@@ -1,0 +1,15 @@
+package io.stele.server.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class IoThreadsTest {
+    /** The serial collector reports the launcher's largest heap as 247 MiB. */
+    @ParameterizedTest
+    @CsvSource({"2, 247, 0", "3, 247, 0", "4, 247, 2", "8, 247, 4", "64, 247, 8", "64, 8192, 8", "64, 99, 3"})
+    void shouldFollowTheCoresAndTheMemory(int cores, long heapMib, int count) {
+        assertEquals(count, IoThreads.count(cores, heapMib << 20));
+    }
+}
