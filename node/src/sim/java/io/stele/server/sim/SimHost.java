@@ -230,4 +230,9 @@ public final class SimHost {
         clone.restore(image);
         return clone;
     }
+
+    /** See {@link SimClientLink#runIoThread}. */
+    public boolean runIoThread() {
+        return clients.runIoThread();
+    }
 }

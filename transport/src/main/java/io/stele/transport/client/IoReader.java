@@ -37,6 +37,8 @@ public interface IoReader {
     /** Creates the reader of the calling thread. */
     interface Factory {
         /**
+         * Returns a new reader.
+         *
          * @param wakeReader has {@link IoReader#doWork} called soon; any thread
          * @param wakeNode has the node run a duty cycle soon
          */

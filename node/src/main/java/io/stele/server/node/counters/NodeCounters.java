@@ -20,6 +20,7 @@ public final class NodeCounters {
     private long connectionCount;
     private long rangeCount;
     private long ioThreadReadCount;
+    private long ioThreadTxnCount;
     private long leaderChangeCount;
     private long failedProposalCount;
     private long failedReadIndexCount;
@@ -47,7 +48,8 @@ public final class NodeCounters {
         rangeCount++;
     }
 
-    public void onRangeOnIoThread() {
+    public void onRangeOnIoThread(boolean isTxn) {
+        ioThreadTxnCount += isTxn ? 1 : 0;
         onRange();
         ioThreadReadCount++;
     }
@@ -55,6 +57,11 @@ public final class NodeCounters {
     /** The reads that I/O threads have answered from the key index. */
     public long ioThreadReadCount() {
         return ioThreadReadCount;
+    }
+
+    /** The transactions among those, which the state machine does not count. */
+    public long ioThreadTxnCount() {
+        return ioThreadTxnCount;
     }
 
     public void onLeaderChange() {

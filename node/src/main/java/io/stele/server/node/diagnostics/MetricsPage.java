@@ -145,7 +145,7 @@ final class MetricsPage {
         page.counter("etcd_mvcc_put_total", "Puts applied.", counts.puts());
         page.counter("etcd_mvcc_delete_total", "Keys deleted.", counts.deletes());
         page.counter("etcd_mvcc_range_total", "Ranges served by this member.", counters.rangeCount());
-        page.counter("etcd_mvcc_txn_total", "Transactions applied.", counts.txns());
+        page.counter("etcd_mvcc_txn_total", "Transactions applied.", counts.txns() + counters.ioThreadTxnCount());
         page.gauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of all puts applied.", counts.putBytes());
         page.gauge("etcd_debugging_mvcc_watcher_total", "Watches.", watches.watchCount());
         page.gauge("etcd_debugging_mvcc_watch_stream_total", "Connections with watches.", watches.sessionCount());

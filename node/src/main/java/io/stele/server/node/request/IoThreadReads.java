@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.machine.auth.ReadableKeys;
+import io.stele.machine.request.RequestType;
 import io.stele.server.config.UserLimits;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.diagnostics.Diagnostics;
@@ -113,7 +114,7 @@ final class IoThreadReads implements IoReader.Factory {
         Envelope request = read.open(responder);
         Caller caller = request.caller();
         diagnostics.onArrival(request);
-        diagnostics.counters().onRangeOnIoThread();
+        diagnostics.counters().onRangeOnIoThread(request.type() == RequestType.TXN);
         Account account = fairShare.onActivity(request, time.nanoTime());
         responder.onAnswered(request, read.executionNs(), read.replyLength(), read.repliedNs());
         if (read.permit() != lastRenewed && state.serves()) {

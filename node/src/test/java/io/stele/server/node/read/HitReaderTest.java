@@ -17,6 +17,7 @@ import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.server.node.state.StateStore;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
@@ -198,7 +199,7 @@ class HitReaderTest {
         assertEquals(3 * Long.BYTES, probe(leader).votersLength());
 
         cluster.expectsFences = true;
-        follower.node.integrity().fence("a test");
+        ((StateStore) follower.node.state()).integrity().fence("a test");
 
         assertNull(withoutNode(follower, ROOT, LOCAL_GET).receive());
         assertEquals(0, probe(follower).confirms());
@@ -252,7 +253,7 @@ class HitReaderTest {
 
     private static SimClient withoutNode(Member member, Caller caller, DirectBuffer request) {
         SimClient client = send(member, caller, request);
-        member.host.clients().runIoThread();
+        member.host.runIoThread();
         return client;
     }
 
