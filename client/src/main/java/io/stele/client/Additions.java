@@ -1,13 +1,18 @@
 package io.stele.client;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
  * Additions to a {@link Counter} that one {@link Update} applies together. Each gets its own result, as if they had run
  * one after another. An addition joins the update at the end of the key's queue until that has read the key.
+ *
+ * <p>The read has the first addition's deadline, and the write has the latest. Any earlier deadline ends only its own
+ * addition.
  */
 final class Additions implements Function<KeyValue, Update.Change<List<Runnable>>> {
     private record Addition(long delta, long deadlineNs, CompletableFuture<Long> result) {}
@@ -17,12 +22,14 @@ final class Additions implements Function<KeyValue, Update.Change<List<Runnable>
     private final CallOptions options;
     private final Bytes key;
 
-    /** The first addition's, which is the earliest. */
-    private final long deadlineNs;
-
-    private final List<Addition> additions = new ArrayList<>();
+    private final Update<List<Runnable>> update;
+    private final long firstDeadlineNs;
     private final CompletableFuture<Void> unwanted = new CompletableFuture<>();
-    private int pendingCount;
+
+    // Guarded by this:
+    private final Set<Addition> additions = new LinkedHashSet<>();
+    private long lastDeadlineNs;
+
     private boolean isClosed;
 
     private Additions(SteleClient client, KvClient kv, CallOptions options, Bytes key, long deadlineNs) {
@@ -30,7 +37,10 @@ final class Additions implements Function<KeyValue, Update.Change<List<Runnable>
         this.kv = kv;
         this.options = options;
         this.key = key;
-        this.deadlineNs = deadlineNs;
+        firstDeadlineNs = deadlineNs;
+        lastDeadlineNs = deadlineNs;
+        update = new Update<>(
+                client, kv, new CallOptions(deadlineNs - client.scheduler().nanoTime(), options.tracer()), key, this);
     }
 
     static CompletableFuture<Long> add(SteleClient client, KvClient kv, CallOptions options, Bytes key, long delta) {
@@ -42,10 +52,8 @@ final class Additions implements Function<KeyValue, Update.Change<List<Runnable>
 
     private static void submit(SteleClient client, KvClient kv, CallOptions options, Bytes key, Addition addition) {
         Update<?> last = client.updates.last(kv.storedKey(key));
-        if (last != null
-                && last.function() instanceof Additions open
-                && open.options.timeoutNs() == options.timeoutNs()
-                && open.join(addition)) {
+        if (last != null && last.function() instanceof Additions open && open.join(addition)) {
+
             return;
         }
         Additions next = new Additions(client, kv, options, key, addition.deadlineNs);
@@ -56,19 +64,42 @@ final class Additions implements Function<KeyValue, Update.Change<List<Runnable>
 
     private boolean join(Addition addition) {
         synchronized (this) {
-            if (isClosed || addition.deadlineNs - deadlineNs < 0) {
+            if (isClosed) {
                 return false;
             }
             additions.add(addition);
-            pendingCount++;
+            lastDeadlineNs += Math.max(0, addition.deadlineNs - lastDeadlineNs);
         }
-        var unused = addition.result.whenComplete((value, failure) -> onDone());
+        var unused = addition.result.whenComplete((value, failure) -> onDone(addition));
+        client.scheduler()
+                .unlessDone(
+                        addition.result,
+                        addition.deadlineNs - client.scheduler().nanoTime(),
+                        () -> expire(addition));
         return true;
     }
 
-    private void onDone() {
+    private void expire(Addition addition) {
+        Outcome outcome;
         synchronized (this) {
-            if (--pendingCount > 0) {
+            if (addition.deadlineNs == lastDeadlineNs) { // the update ends now too, and knows the reason
+                isClosed = true;
+                return;
+            }
+            if (!additions.remove(addition)) {
+                return;
+            }
+            outcome = update.mayBeWritten() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+        }
+        SteleException failure = SteleException.of(
+                SteleException.Status.DEADLINE_EXCEEDED, outcome, "the addition to key \"" + key + "\" timed out");
+        client.callbacks().execute(() -> addition.result.completeExceptionally(failure));
+    }
+
+    private void onDone(Addition addition) {
+        synchronized (this) {
+            additions.remove(addition);
+            if (!additions.isEmpty()) {
                 return;
             }
             isClosed = true;
@@ -78,29 +109,38 @@ final class Additions implements Function<KeyValue, Update.Change<List<Runnable>
 
     private synchronized List<Addition> close() {
         isClosed = true;
+        update.deadline(lastDeadlineNs);
         return additions.stream().filter(addition -> !addition.result.isDone()).toList();
+    }
+
+    /** Takes the remaining additions from their timers. */
+    private synchronized List<Addition> end() {
+        List<Addition> remaining = close();
+        additions.clear();
+        return remaining;
     }
 
     /** Each result is a callback of its own, because its stages may wait for another. */
     private void start() {
-        CallOptions remaining = new CallOptions(deadlineNs - client.scheduler().nanoTime(), options.tracer());
-        CompletableFuture<List<Runnable>> update = new Update<>(client, kv, remaining, key, this).start();
-        var unusedEnd = unwanted.thenRun(() -> update.cancel(false));
-        var unused = update.whenComplete((results, failure) -> {
+        CompletableFuture<List<Runnable>> stored = update.start();
+        var unusedEnd = unwanted.thenRun(() -> stored.cancel(false));
+        var unused = stored.whenComplete((results, failure) -> {
+            List<Addition> remaining = end();
             if (failure == null) {
                 results.forEach(client.callbacks()::execute);
             } else {
-                onFailure(failure);
+                onFailure(remaining, failure);
             }
         });
     }
 
     /** The first addition's timeout does not end those that still have time. */
-    private void onFailure(Throwable failure) {
+    private void onFailure(List<Addition> remaining, Throwable failure) {
         long nowNs = client.scheduler().nanoTime();
-        boolean hasTimedOut =
-                nowNs - deadlineNs >= 0 && failure instanceof SteleException e && e.outcome() == Outcome.NOT_APPLIED;
-        for (Addition addition : close()) {
+        boolean hasTimedOut = nowNs - firstDeadlineNs >= 0
+                && failure instanceof SteleException e
+                && e.outcome() == Outcome.NOT_APPLIED;
+        for (Addition addition : remaining) {
             if (hasTimedOut && addition.deadlineNs - nowNs > 0) {
                 submit(client, kv, options, key, addition);
             } else {

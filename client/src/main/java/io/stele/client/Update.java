@@ -32,13 +32,14 @@ final class Update<R> {
     private final Bytes storedKey;
     private final Function<KeyValue, Change<R>> function;
     private final CompletableFuture<R> result;
-    private final long deadlineNs;
+    private volatile long deadlineNs;
     private final ConflictBackoff backoff;
 
     /** Whether the update has left its queue, to run or because it has timed out there. */
     private final AtomicBoolean hasStarted = new AtomicBoolean();
 
     private volatile CompletableFuture<?> request;
+    private volatile boolean mayBeWritten;
     private int conflictCount;
     private long attemptStartNs;
 
@@ -60,6 +61,16 @@ final class Update<R> {
 
     Function<KeyValue, ?> function() {
         return function;
+    }
+
+    /** For the function to call: the following requests have this deadline. */
+    void deadline(long atNs) {
+        deadlineNs = atNs;
+    }
+
+    /** Whether the function's latest change may be stored. False before the first, and after a conflict. */
+    boolean mayBeWritten() {
+        return mayBeWritten;
     }
 
     CompletableFuture<R> start() {
@@ -91,6 +102,7 @@ final class Update<R> {
     }
 
     private void write(KeyValue current) {
+        mayBeWritten = true;
         Change<R> change = function.apply(current);
         if (Objects.equals(change.value, current == null ? null : current.value())) {
             succeed(change.result);
@@ -121,6 +133,7 @@ final class Update<R> {
                     if (reply.succeeded()) {
                         succeed(value);
                     } else if (lost == null) {
+                        mayBeWritten = false;
                         backOff(this::read);
                     } else {
                         fail(lost);
