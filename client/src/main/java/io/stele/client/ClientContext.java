@@ -90,14 +90,31 @@ public final class ClientContext {
 
     /**
      * Adds comma-separated endpoints: {@code host:port}, or URLs with the scheme {@code http}, {@code https}, {@code
-     * unix} or {@code unixs}. Default: {@code 127.0.0.1:2379}.
+     * unix} or {@code unixs}. jetcd's targets {@code ip:///host:port,host:port}, {@code dns:///host:port} and {@code
+     * dns+srv:///name} work too. Default: {@code 127.0.0.1:2379}.
      */
     public ClientContext endpoints(String list) {
         for (String text : list.split(",", -1)) {
-            Endpoint.parse(text.trim(), false);
+            Endpoint.parse(GrpcTargets.name(text.trim()), false);
             urls.add(text.trim());
         }
         return this;
+    }
+
+    /** Adds each as by {@link #endpoints(String)}. */
+    public ClientContext endpoints(String... list) {
+        return endpoints(String.join(",", list));
+    }
+
+    public ClientContext endpoints(URI... list) {
+        return endpoints(List.of(list));
+    }
+
+    /** Adds strings or URIs, each as by {@link #endpoints(String)}. */
+    public ClientContext endpoints(Iterable<?> list) {
+        List<String> texts = new ArrayList<>();
+        list.forEach(endpoint -> texts.add(endpoint.toString()));
+        return endpoints(String.join(",", texts));
     }
 
     /**
@@ -301,7 +318,10 @@ public final class ClientContext {
             endpoints("127.0.0.1:" + PORT_DEFAULT);
         }
         boolean isTlsDefault = tls != null || urls.stream().anyMatch(url -> url.startsWith("https://"));
-        endpoints = urls.stream().map(url -> Endpoint.parse(url, isTlsDefault)).toList();
+        endpoints = urls.stream()
+                .flatMap(url -> GrpcTargets.endpoints(url).stream())
+                .map(url -> Endpoint.parse(url, isTlsDefault))
+                .toList();
 
         if (isCluster == null) {
             isCluster = endpoints.size() > 1;

@@ -3,17 +3,59 @@ package io.stele.client;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
 
-/**
- * A condition of a transaction: {@code Compare.version(key, CompareResult.EQUAL, 0)} holds if the key does not exist.
- */
+/** A condition of a transaction. The numbers of a key that does not exist are 0. */
 public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult result, long number, Bytes value) {
+
+    /** How the key's field must compare with the given one. */
+    public enum Relation {
+        EQUAL(CompareResult.EQUAL),
+        NOT_EQUAL(CompareResult.NOT_EQUAL),
+        GREATER(CompareResult.GREATER),
+        LESS(CompareResult.LESS);
+
+        private final CompareResult result;
+
+        Relation(CompareResult result) {
+            this.result = result;
+        }
+
+        CompareResult result() {
+            return result;
+        }
+    }
+
+    /** Holds if the key does not exist. */
+    public static Compare absent(Bytes key) {
+        return createRevision(key, Relation.EQUAL, 0);
+    }
+
+    public static Compare exists(Bytes key) {
+        return createRevision(key, Relation.GREATER, 0);
+    }
+
+    /** Holds if the key has been neither written nor deleted since this pair was read. */
+    public static Compare unchanged(KeyValue pair) {
+        return modRevision(pair.key(), Relation.EQUAL, pair.modRevision());
+    }
+
+    public static Compare version(Bytes key, Relation relation, long version) {
+        return version(key, relation.result(), version);
+    }
 
     public static Compare version(Bytes key, CompareResult result, long version) {
         return new Compare(key, Bytes.EMPTY, CompareTarget.VERSION, result, version, Bytes.EMPTY);
     }
 
+    public static Compare createRevision(Bytes key, Relation relation, long revision) {
+        return createRevision(key, relation.result(), revision);
+    }
+
     public static Compare createRevision(Bytes key, CompareResult result, long revision) {
         return new Compare(key, Bytes.EMPTY, CompareTarget.CREATE, result, revision, Bytes.EMPTY);
+    }
+
+    public static Compare modRevision(Bytes key, Relation relation, long revision) {
+        return modRevision(key, relation.result(), revision);
     }
 
     public static Compare modRevision(Bytes key, CompareResult result, long revision) {
@@ -21,8 +63,16 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
     }
 
     /** Compares the value. Always false if the key does not exist. */
+    public static Compare value(Bytes key, Relation relation, Bytes value) {
+        return value(key, relation.result(), value);
+    }
+
     public static Compare value(Bytes key, CompareResult result, Bytes value) {
         return new Compare(key, Bytes.EMPTY, CompareTarget.VALUE, result, 0, value);
+    }
+
+    public static Compare lease(Bytes key, Relation relation, long leaseId) {
+        return lease(key, relation.result(), leaseId);
     }
 
     public static Compare lease(Bytes key, CompareResult result, long leaseId) {

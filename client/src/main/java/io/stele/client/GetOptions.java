@@ -81,6 +81,30 @@ public final class GetOptions {
         return copy;
     }
 
+    /** What the pairs of a range can be sorted by. */
+    public enum SortBy {
+        KEY(SortTarget.KEY),
+        VERSION(SortTarget.VERSION),
+        CREATE_REVISION(SortTarget.CREATE),
+        MOD_REVISION(SortTarget.MOD),
+        VALUE(SortTarget.VALUE);
+
+        private final SortTarget target;
+
+        SortBy(SortTarget target) {
+            this.target = target;
+        }
+    }
+
+    public GetOptions withAscending(SortBy field) {
+        return withSort(field.target, SortOrder.ASCEND);
+    }
+
+    public GetOptions withDescending(SortBy field) {
+        return withSort(field.target, SortOrder.DESCEND);
+    }
+
+    /** Like {@link #withAscending} and {@link #withDescending}, in the protocol's types. */
     public GetOptions withSort(SortTarget target, SortOrder order) {
         GetOptions copy = copy();
         copy.sortTarget = target;

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of a get.
@@ -10,7 +11,12 @@ import java.util.List;
  */
 public record GetResult(Header header, List<KeyValue> pairs, long count, boolean more) implements OpResult {
 
-    /** The first pair, null if there is none. */
+    /** The first pair, which for a get of one key is the only one. */
+    public Optional<KeyValue> findFirst() {
+        return Optional.ofNullable(first());
+    }
+
+    /** Like {@link #findFirst}, with null for no pair. */
     public KeyValue first() {
         return pairs.isEmpty() ? null : pairs.get(0);
     }

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The members of the cluster.
@@ -12,7 +13,12 @@ public record MemberListResult(Header header, List<Member> members, long changed
         members = List.copyOf(members);
     }
 
-    /** Returns the changed member, or null if it was removed or nothing changed. */
+    /** Returns the changed member, unless it was removed or nothing changed. */
+    public Optional<Member> findChanged() {
+        return Optional.ofNullable(changed());
+    }
+
+    /** Like {@link #findChanged}, with null for no member. */
     public Member changed() {
         for (Member member : members) {
             if (member.id() == changedId) {

@@ -22,6 +22,10 @@ public sealed interface Op {
         }
     }
 
+    static Op put(String key, String value) {
+        return put(Bytes.of(key), Bytes.of(value));
+    }
+
     static Op put(Bytes key, Bytes value) {
         return new Put(key, value, PutOptions.DEFAULT);
     }
@@ -30,12 +34,20 @@ public sealed interface Op {
         return new Put(key, value, options);
     }
 
+    static Op get(String key) {
+        return get(Bytes.of(key));
+    }
+
     static Op get(Bytes key) {
         return new Get(key, GetOptions.DEFAULT);
     }
 
     static Op get(Bytes key, GetOptions options) {
         return new Get(key, options);
+    }
+
+    static Op delete(String key) {
+        return delete(Bytes.of(key));
     }
 
     static Op delete(Bytes key) {

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import java.util.Optional;
 /**
  * A put or delete of one key.
  *
@@ -22,5 +23,10 @@ public record WatchEvent(boolean isDelete, KeyValue pair, KeyValue previous) {
             return pair.version() == 0 ? SelectorChange.DELETED : SelectorChange.LEFT;
         }
         return previous == null ? SelectorChange.ENTERED : SelectorChange.MODIFIED;
+    }
+
+    /** The previous pair, if it was requested and the key existed. */
+    public Optional<KeyValue> findPrevious() {
+        return Optional.ofNullable(previous);
     }
 }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -232,11 +233,11 @@ public final class LoadTree {
             } else if (failure != null) {
                 bad(path, "not read: " + failure.getMessage(), permits);
             } else {
-                KeyValue found = result.first();
-                if (found == null) {
+                Optional<Bytes> found = result.findFirst().map(KeyValue::value);
+                if (found.isEmpty()) {
                     bad(path, "missing", permits);
-                } else if (!found.value().equals(expected)) {
-                    bad(path, found.value().length() + " bytes that differ from the file's", permits);
+                } else if (!found.get().equals(expected)) {
+                    bad(path, found.get().length() + " bytes that differ from the file's", permits);
                 } else {
                     done(expected.length(), permits);
                 }
@@ -250,7 +251,7 @@ public final class LoadTree {
         if (!(cause instanceof SteleException e) || System.nanoTime() - lastDoneNs > silenceLimitNs) {
             return false;
         }
-        return switch (e.code()) {
+        return switch (e.status()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, UNKNOWN, ABORTED, INTERNAL -> true;
             default -> false;
         };

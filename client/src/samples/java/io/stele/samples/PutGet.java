@@ -21,13 +21,13 @@ public final class PutGet {
             client.kv().put("greeting/en", "good morning").join();
             client.kv().put("greeting/fr", "bonjour").join();
 
-            KeyValue now = client.kv().get("greeting/en").join().first();
+            KeyValue now = client.kv().get("greeting/en").join().findFirst().orElseThrow();
             System.out.println(now.key() + " = " + now.value() + ", changed " + now.version() + " times");
 
             Bytes key = Bytes.of("greeting/en");
             GetOptions then = GetOptions.DEFAULT.withRevision(first.header().revision());
             GetResult past = client.kv().get(key, then).join();
-            System.out.println("it was " + past.first().value() + " at revision "
+            System.out.println("it was " + past.findFirst().orElseThrow().value() + " at revision "
                     + first.header().revision());
 
             GetResult all = client.kv()

@@ -1,6 +1,6 @@
 package io.stele.samples;
 
-import static io.stele.transport.codec.CompareResult.EQUAL;
+import static io.stele.client.Compare.Relation.EQUAL;
 
 import io.stele.client.Bytes;
 import io.stele.client.Compare;
@@ -59,7 +59,7 @@ public final class TxnTransfer {
     }
 
     private static KeyValue read(SteleClient client, Bytes account) {
-        return client.kv().get(account).join().first();
+        return client.kv().get(account).join().findFirst().orElseThrow();
     }
 
     private static long balance(KeyValue account) {

@@ -4,7 +4,6 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.GetOptions;
-import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
@@ -301,7 +300,7 @@ final class Claim {
     }
 
     static KeyValue lastPair(TxnResult result) {
-        return ((GetResult) result.results().get(result.results().size() - 1)).first();
+        return result.get(result.results().size() - 1).first();
     }
 
     // ---- losing it
@@ -492,7 +491,7 @@ final class Claim {
 
     /** Once the lease may have expired, the evidence can also be the work of the key's next owner. */
     private boolean wasSettled(TxnResult refusal) {
-        boolean hasEvidence = ((TxnResult) refusal.results().get(0)).succeeded();
+        boolean hasEvidence = refusal.txn(0).succeeded();
         if (hasEvidence && ownLease.remaining().isZero()) {
             isKeyGone = true;
             throw FencedWrite.replyLost();

@@ -74,7 +74,7 @@ public final class DoubleBarrier {
 
     private CompletableFuture<Void> awaitOpening(Attempt attempt, Claim claim) {
         return whileOwned(claim, Op.get(ready)).thenCompose(result -> {
-            KeyValue opened = ((GetResult) result.results().get(0)).first();
+            KeyValue opened = result.get(0).first();
             WatchOptions puts = PUTS.withStartRevision(result.header().revision() + 1);
             return opened != null && opened.modRevision() > claim.revision()
                     ? CompletableFuture.completedFuture(null)

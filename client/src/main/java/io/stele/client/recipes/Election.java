@@ -4,6 +4,7 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.KeyValue;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -95,14 +96,15 @@ public final class Election {
                 .thenApply(turn -> new Leadership(share));
     }
 
-    /** Returns the leader's key and value. Fails with {@link RecipeException.Reason#NO_LEADER} if there is none. */
+    /** Returns the leader's key and value, if there is a leader. */
+    public CompletableFuture<Optional<KeyValue>> findLeader() {
+        return new WaitQueue(client, prefix).first().thenApply(Optional::ofNullable);
+    }
+
+    /** Like {@link #findLeader}, but fails with {@link RecipeException.Reason#NO_LEADER} if there is none. */
     public CompletableFuture<KeyValue> leader() {
-        return new WaitQueue(client, prefix).first().thenApply(first -> {
-            if (first == null) {
-                throw new RecipeException(RecipeException.Reason.NO_LEADER);
-            }
-            return first;
-        });
+        return findLeader()
+                .thenApply(first -> first.orElseThrow(() -> new RecipeException(RecipeException.Reason.NO_LEADER)));
     }
 
     /** Reports the current leader, then each new leader and value in order, until the result is closed. */

@@ -9,7 +9,6 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.WatchEvent;
 import io.stele.client.WatchOptions;
-import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import java.util.Comparator;
@@ -80,13 +79,8 @@ final class QueueKeys {
         return name.length() > PRIORITY_LENGTH && name.from(PRIORITY_LENGTH).startsWith(ORDERED);
     }
 
-    static Compare isAbsent(Bytes key) {
-        return Compare.createRevision(key, CompareResult.EQUAL, 0);
-    }
-
     List<Compare> isFree(KeyValue item) {
-        return List.of(
-                Compare.modRevision(item.key(), CompareResult.EQUAL, item.modRevision()), isAbsent(reservation(item)));
+        return List.of(Compare.unchanged(item), Compare.absent(reservation(item)));
     }
 
     /** Reads a free item for each ticket and this many more, as far as there are any. */
@@ -101,12 +95,11 @@ final class QueueKeys {
                 .commit()
                 .thenCompose(result -> {
                     Set<Bytes> reserved = new HashSet<>();
-                    ((GetResult) result.results().get(0)).pairs().forEach(pair -> reserved.add(pair.key()));
-                    List<Bytes> line = ((GetResult) result.results().get(1))
-                            .pairs().stream()
-                                    .sorted(Comparator.comparingLong(KeyValue::createRevision))
-                                    .map(KeyValue::key)
-                                    .toList();
+                    result.get(0).pairs().forEach(pair -> reserved.add(pair.key()));
+                    List<Bytes> line = result.get(1).pairs().stream()
+                            .sorted(Comparator.comparingLong(KeyValue::createRevision))
+                            .map(KeyValue::key)
+                            .toList();
                     GetResult items = (GetResult) result.results().get(2);
                     busyCount = reserved.size() + line.size();
                     List<KeyValue> free = without(reserved, items);

@@ -4,7 +4,6 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
-import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
@@ -145,10 +144,7 @@ final class QueueReserver {
             int rank = head.tickets().indexOf(ticket);
             if (rank < 0) {
                 return head.tickets().isEmpty() && !free.isEmpty()
-                        ? take(
-                                free.get(0),
-                                List.of(QueueKeys.isAbsent(keys.tickets).withPrefix()),
-                                Op.delete(ticket))
+                        ? take(free.get(0), List.of(Compare.absent(keys.tickets).withPrefix()), Op.delete(ticket))
                         : client.kv().put(ticket, Bytes.EMPTY, onLease).thenApply(put -> null);
             }
             if (rank > 0 && isStalled(head)) {
@@ -198,7 +194,7 @@ final class QueueReserver {
 
         /** If the reservation is not on this lease, the claim fails, and its revocation fences the earlier copy. */
         private Created onOutcome(TxnResult result, FencedWrite.Copy copy) {
-            item = ((GetResult) result.results().get(result.results().size() - 2)).first();
+            item = result.get(result.results().size() - 2).first();
             return new Created(item == null ? null : Claim.lastPair(result), copy.isRepeated());
         }
     }

@@ -4,7 +4,6 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
-import io.stele.client.DeleteResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.TxnResult;
@@ -138,8 +137,8 @@ final class QueueTaker {
                 .toList();
         return client.kv()
                 .commit(new Op.Txn(List.of(), choices, List.of()))
-                .thenApply(result -> result.results().stream()
-                        .map(choice -> removed((TxnResult) choice))
+                .thenApply(result -> result.resultsOf(TxnResult.class).stream()
+                        .map(QueueTaker::removed)
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null))
@@ -158,16 +157,14 @@ final class QueueTaker {
         KeyValue item = candidates.get(index);
         List<Compare> compares = new ArrayList<>(keys.isFree(item));
         if (index > 0) {
-            compares.add(0, QueueKeys.isAbsent(candidates.get(index - 1).key()));
-            compares.add(QueueKeys.isAbsent(candidates.get(0).key()).withRange(item.key()));
+            compares.add(0, Compare.absent(candidates.get(index - 1).key()));
+            compares.add(Compare.absent(candidates.get(0).key()).withRange(item.key()));
         }
         return new Op.Txn(compares, List.of(Op.delete(item.key(), DeleteOptions.DEFAULT.withPrevious())), List.of());
     }
 
     private static KeyValue removed(TxnResult result) {
-        return result.succeeded()
-                ? ((DeleteResult) result.results().get(0)).previous().get(0)
-                : null;
+        return result.succeeded() ? result.delete(0).previous().get(0) : null;
     }
 
     /** The consumer gave up while the item was being removed. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -103,7 +104,12 @@ public final class Stm {
         return run(client, Isolation.SERIALIZABLE_SNAPSHOT, function);
     }
 
-    /** Returns the value of a key, or null if it does not exist. */
+    /** Returns the value of a key, if it exists. */
+    public Optional<Bytes> find(Bytes key) {
+        return Optional.ofNullable(get(key));
+    }
+
+    /** Like {@link #find}, with null for no value. */
     public Bytes get(Bytes key) {
         if (written.containsKey(key)) {
             return values.get(key);

@@ -95,10 +95,9 @@ record WaitQueue(ClientView client, Bytes prefix, int permits, Bytes ignored) {
                     if (!result.succeeded()) {
                         throw claim.onKeyGone();
                     }
-                    List<KeyValue> keys = ((GetResult) result.results().get(0))
-                            .pairs().stream()
-                                    .filter(pair -> !pair.key().equals(ignored))
-                                    .toList();
+                    List<KeyValue> keys = result.get(0).pairs().stream()
+                            .filter(pair -> !pair.key().equals(ignored))
+                            .toList();
                     return new Ahead(keys, result.header().revision());
                 });
     }

@@ -98,7 +98,7 @@ public final class WorkQueue {
             List<Op> ops = new ArrayList<>(further);
             ops.add(Op.delete(share.claim.key()));
             ops.add(Op.delete(item.key()));
-            return share.release(true, new Settlement(ops, QueueKeys.isAbsent(item.key())));
+            return share.release(true, new Settlement(ops, Compare.absent(item.key())));
         }
 
         /**
@@ -229,7 +229,7 @@ public final class WorkQueue {
                         })
                         : copy.kv()
                                 .txn()
-                                .when(QueueKeys.isAbsent(key))
+                                .when(Compare.absent(key))
                                 .then(Op.put(key, item))
                                 .commit()
                                 .thenApply(TxnResult::succeeded));
