@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -61,6 +62,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private boolean awaitsCredit;
     private boolean hasSentHeaders;
     private boolean isOver;
+    /** Whether its trailers have left, or its stream has closed. */
+    private boolean isClosed;
+
     private Runnable onReady;
     private Runnable onCancel;
 
@@ -224,10 +228,17 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         }
     }
 
-    /** The stream has closed, and its unsent data was dropped. */
+    /** The stream has closed. Its unsent data was dropped, except for parts that wait for the socket. */
     void onClosed() {
-        responseBudget.end();
+        isClosed = true;
+        endReservationIfSent();
         cancel();
+    }
+
+    private void endReservationIfSent() {
+        if (isClosed && unsentBytes == 0) {
+            responseBudget.end();
+        }
     }
 
     private void onFault(RuntimeException e) {
@@ -253,9 +264,9 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             if (isCopied) {
                 WireMessage.copy(message, first);
             }
-            write(first);
+            write(first, false);
             if (!isCopied) {
-                ((WireMessage) message).takePieces(this::write);
+                ((WireMessage) message).takePieces(piece -> write(piece, false));
             }
         } finally {
             WireMessage.release(message);
@@ -272,7 +283,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             beginMessage((int) length);
             missingLength = length;
             ByteBuf prefix = connection.channel().alloc().directBuffer(MessageDecoder.PREFIX_LENGTH);
-            write(prefix.writeByte(0).writeInt((int) length));
+            write(prefix.writeByte(0).writeInt((int) length), true);
         }
         return true;
     }
@@ -280,7 +291,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     @Override
     public void sendPart(WireMessage part) {
         missingLength -= part.length();
-        part.takePieces(this::write);
+        part.takePieces(piece -> write(piece, true));
     }
 
     private void beginMessage(int length) {
@@ -291,16 +302,18 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         }
     }
 
-    private void write(ByteBuf bytes) {
+    private void write(ByteBuf bytes, boolean isPart) {
         if (isOver) { // an earlier write has failed
             bytes.release();
             return;
         }
         int length = bytes.readableBytes();
         unsentBytes += length;
-        connection.writeData(stream, bytes, false).addListener(written -> {
+        ChannelFuture write = isPart ? connection.writePart(stream, bytes) : connection.writeData(stream, bytes, false);
+        write.addListener(written -> {
             boolean wasReady = isReady();
             unsentBytes -= length;
+            endReservationIfSent();
             if (written.isSuccess() && isReady() && (!wasReady || (awaitsCredit && unsentBytes == 0))) {
                 awaitsCredit = false;
                 becameReady();
@@ -352,7 +365,10 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                     ? GrpcHeaders.trailers(status)
                     : GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status);
             hasSentHeaders = true;
-            connection.writeHeaders(stream, last, true).addListener(written -> responseBudget.end());
+            connection.writeHeaders(stream, last, true).addListener(written -> {
+                isClosed = true;
+                endReservationIfSent();
+            });
             if (isPaused) { // the client may still be sending
                 connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));
             }

@@ -129,15 +129,36 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     ChannelFuture writeData(Http2Stream stream, ByteBuf bytes, boolean isLast) {
+        beforeData(bytes);
+        return encoder()
+                .writeData(context, stream.id(), bytes, 0, isLast, promise(stream, isLast))
+                .addListener(written -> afterData());
+    }
+
+    /** Writes a part of a long response, whose memory stays reserved until the write has ended. */
+    ChannelFuture writePart(Http2Stream stream, ByteBuf bytes) {
+        if (!batch.acceptsPart(stream, bytes.readableBytes())) {
+            return writeData(stream, bytes, false);
+        }
+        beforeData(bytes);
+        try {
+            return batch.addPart(stream, bytes).addListener(written -> afterData());
+        } catch (Http2Exception | RuntimeException | Error e) {
+            logFault("a response", e);
+            cutOff();
+            return context.newFailedFuture(e);
+        }
+    }
+
+    private void beforeData(ByteBuf bytes) {
         flushLater();
         pingAcks.onData(bytes.readableBytes());
         unsentFrameCount++;
-        return encoder()
-                .writeData(context, stream.id(), bytes, 0, isLast, promise(stream, isLast))
-                .addListener(written -> {
-                    unsentFrameCount--;
-                    keepalive.onResponse();
-                });
+    }
+
+    private void afterData() {
+        unsentFrameCount--;
+        keepalive.onResponse();
     }
 
     /** A response that ends before its request is followed by RST_STREAM, which frees the stream (RFC 9113, 8.1). */

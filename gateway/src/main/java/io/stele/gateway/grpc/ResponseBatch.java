@@ -4,6 +4,7 @@ import static io.netty.handler.codec.http2.Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE
 import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -19,7 +20,8 @@ import io.stele.gateway.wire.WireMessage;
 
 /**
  * Writes short unary responses, each as headers, data and trailers, into one buffer per flush. Netty's encoder would
- * take six buffers and a dozen promises for each.
+ * take six buffers and a dozen promises for each. Likewise it writes all frames of a part of a long response into one
+ * buffer, where Netty would take two for each frame, and a system call for every four frames.
  *
  * <p>It sits below Netty's HTTP/2 handler and sends its buffer ahead of anything that handler writes. Frames thus leave
  * in the order in which they were encoded, which the shared HPACK table requires.
@@ -38,6 +40,8 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     private final Http2HeadersEncoder hpack;
     private ChannelHandlerContext context;
     private ByteBuf batch;
+    /** Whether a part was added since the last flush. That alone makes the channel unwritable. */
+    private boolean hasPart;
 
     ResponseBatch(Http2ConnectionEncoder encoder) {
         this.encoder = encoder;
@@ -51,14 +55,47 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
 
     /** Whether the request has ended, the response fits one frame, and flow control and the socket allow it. */
     boolean accepts(Http2Stream stream, int messageLength) {
-        Http2RemoteFlowController flow = encoder.flowController();
-        int length = MessageDecoder.PREFIX_LENGTH + messageLength;
         return messageLength <= MESSAGE_LENGTH_MAX
-                && stream.state() == Http2Stream.State.HALF_CLOSED_REMOTE
+                && context.channel().isWritable()
+                && hasCredit(stream, MessageDecoder.PREFIX_LENGTH + messageLength);
+    }
+
+    /** Likewise for a part of any length, if none of its stream's data waits in Netty. */
+    boolean acceptsPart(Http2Stream stream, int length) {
+        return (hasPart || context.channel().isWritable())
+                && hasCredit(stream, length)
+                && !stream.isResetSent()
+                && !encoder.flowController().hasFlowControlled(stream);
+    }
+
+    private boolean hasCredit(Http2Stream stream, int length) {
+        Http2RemoteFlowController flow = encoder.flowController();
+        return stream.state() == Http2Stream.State.HALF_CLOSED_REMOTE
                 && flow.windowSize(stream) >= length
                 && flow.windowSize(encoder.connection().connectionStream()) >= length
-                && context.channel().isWritable()
                 && !encoder.connection().goAwaySent();
+    }
+
+    /** Takes the part over. Its frames are sent even if the stream is reset meanwhile. */
+    ChannelFuture addPart(Http2Stream stream, ByteBuf part) throws Http2Exception {
+        try {
+            int length = part.readableBytes();
+            send();
+            batch = context.alloc().directBuffer(length + (length / DEFAULT_MAX_FRAME_SIZE + 1) * FRAME_HEADER_LENGTH);
+            encoder.flowController().incrementWindowSize(stream, -length);
+            encoder.flowController().incrementWindowSize(encoder.connection().connectionStream(), -length);
+            while (part.isReadable()) {
+                int frameLength = Math.min(part.readableBytes(), DEFAULT_MAX_FRAME_SIZE);
+                frameHeader(frameLength, Http2FrameTypes.DATA, 0, stream.id());
+                batch.writeBytes(part, frameLength);
+            }
+        } finally {
+            part.release();
+        }
+        ByteBuf frames = batch;
+        batch = null;
+        hasPart = true;
+        return context.write(frames);
     }
 
     /** Takes the message over. The caller closes the stream and flushes. */
@@ -127,6 +164,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     @Override
     public void flush(ChannelHandlerContext ignored) {
         send();
+        hasPart = false;
         context.flush();
     }
 

@@ -13,6 +13,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -22,6 +24,7 @@ import io.stele.gateway.call.Requests;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.grpc.EmbeddedClient.Response;
+import io.stele.gateway.wire.WireMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -122,6 +126,60 @@ class GrpcServerTest {
                     responses.get(i).data.toByteArray());
         }
         assertEquals(0, cancelCount);
+    }
+
+    /** A part bypasses Netty's flow controller if both windows have room for it. */
+    @Test
+    void shouldSendPartsInOrderAndUseExactlyBothWindows() {
+        Random random = new Random(3);
+        byte[] bytes = new byte[4_000_000];
+        random.nextBytes(bytes);
+        Response response = client.call(headers(UNARY), framed(message(1)));
+        assertTrue(answers.get(0).begin(bytes.length));
+        long[] granted = {WINDOW, WINDOW};
+        for (int sent = 0; client.dataLength < MessageDecoder.PREFIX_LENGTH + bytes.length; ) {
+            int length = 1 + random.nextInt(1 << random.nextInt(18));
+            int stream = random.nextInt(2);
+            if (random.nextInt(3) == 0) {
+                length = Math.min(length, bytes.length - sent);
+                answers.get(0).sendPart(WireMessage.copyOf(new UnsafeBuffer(bytes), sent, length));
+                sent += length;
+            } else if (granted[stream] < sent + WINDOW) {
+                granted[stream] += length;
+                client.returnWindow(stream, length);
+                assertEquals(
+                        Math.min(MessageDecoder.PREFIX_LENGTH + sent, Math.min(granted[0], granted[1])),
+                        client.dataLength);
+            } else {
+                client.exchange();
+            }
+        }
+        answers.get(0).end();
+        client.exchange();
+        assertArrayEquals(framed(0, bytes), response.data.toByteArray());
+        assertEquals("0 ", response.status());
+    }
+
+    @Test
+    void shouldKeepAResetStreamsReservationUntilTheSocketHasTakenItsParts() {
+        client.call(headers(UNARY), framed(message(1)));
+        client.server.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {
+                // a full socket
+            }
+        });
+        ResponseSink<PutRequest> answer = answers.get(0);
+        int whenFree = answer.reservation().fairLength();
+        answer.reservation().resize(50_000);
+        assertTrue(answer.begin(100_000));
+        answer.sendPart(WireMessage.copyOf(new UnsafeBuffer(new byte[50_000]), 0, 50_000));
+        client.reset(1);
+        assertTrue(answer.reservation().fairLength() < whenFree);
+
+        client.server.pipeline().removeFirst();
+        client.server.flush();
+        assertEquals(whenFree, answer.reservation().fairLength());
     }
 
     @Test
