@@ -2,30 +2,39 @@ package io.stele.machine.kv;
 
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
+import io.stele.storage.page.ExtentAccess;
+import io.stele.storage.page.ExtentPlace;
 
 /** One thread's reads of single keys from the key index. The node and the I/O threads answer hits with this code. */
 final class IndexLookup {
     private final KeyIndex.Reader reader;
+    private final ExtentAccess extents;
+    private final ExtentPlace place = new ExtentPlace();
     private final KeyEntry entry = new KeyEntry();
     private final KeyRecord record = new KeyRecord();
     private boolean isDamaged;
 
     IndexLookup(KeySpace space) {
         reader = space.index().newReader();
+        extents = space.newExtentAccess();
     }
 
     /** Whether {@link #answer} would succeed without the page store. */
     boolean holds(RangeQuery query, long revision) {
-        return find(query.range(), revision) && (!isWanted(query) || query.keysOnly || entry.hasValue());
+        return find(query.range(), revision) && !lacksValue(query);
     }
 
     /**
      * Completes the RangeReply that was begun at {@code at}. Returns false, and writes nothing, if the index has no
-     * answer. The revision must have been applied before this call.
+     * answer, or if a long value would make the reply longer than {@code end}. The revision must have been applied
+     * before this call.
      */
-    boolean answer(RangeQuery query, long revision, int at, ReplyEncoder reply) {
-        if (!holds(query, revision)) {
+    boolean answer(RangeQuery query, long revision, int at, int end, ReplyEncoder reply) {
+        if (!find(query.range(), revision)) {
             return false;
+        }
+        if (lacksValue(query)) {
+            return entry.hasPlace() && answerFromExtent(query, revision, at, end, reply);
         }
         boolean isWanted = isWanted(query);
         if (isWanted && query.keysOnly) {
@@ -35,6 +44,27 @@ final class IndexLookup {
         }
         reply.endRange(at, isWanted ? 1 : 0, entry.isAbsent() ? 0 : 1, false, false);
         return true;
+    }
+
+    /** Looks the key up again, because only a place that is found after entering is kept from reuse. */
+    private boolean answerFromExtent(RangeQuery query, long revision, int at, int end, ReplyEncoder reply) {
+        extents.enter();
+        try {
+            int start = reply.length();
+            if (!find(query.range(), revision) || !entry.hasPlace() || entry.valueLength() > end - start) {
+                return false;
+            }
+            entry.writeKeyAndGap(reply);
+            int length = entry.valueLength();
+            if (!extents.copy(entry.place(place), length, reply.buffer(), reply.length() - length)) {
+                reply.cancel(start);
+                return false;
+            }
+            reply.endRange(at, 1, 1, false, false);
+            return true;
+        } finally {
+            extents.leave();
+        }
     }
 
     /** Whether the last lookup has found an entry that failed verification. */
@@ -51,6 +81,10 @@ final class IndexLookup {
         }
         entry.describe(record);
         return record.modRevision <= revision;
+    }
+
+    private boolean lacksValue(RangeQuery query) {
+        return !entry.hasValue() && !query.keysOnly && isWanted(query);
     }
 
     private boolean isWanted(RangeQuery query) {

@@ -80,7 +80,7 @@ public final class IndexedReads {
             return false;
         }
         int at = reply.beginRange(isNested ? 0 : query.correlationId, newest, isNested);
-        return lookup.answer(query, query.revisionOr(newest), at, reply) && reply.length() < end;
+        return lookup.answer(query, query.revisionOr(newest), at, end, reply) && reply.length() < end;
     }
 
     private boolean isTxn() {

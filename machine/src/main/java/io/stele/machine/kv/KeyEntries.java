@@ -3,6 +3,8 @@ package io.stele.machine.kv;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.BTree;
+import io.stele.storage.page.ExtentPlace;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
@@ -12,6 +14,8 @@ import org.agrona.DirectBuffer;
  */
 final class KeyEntries {
     private final KeyIndex index;
+    private final BTree revisions;
+    private final ExtentPlace place = new ExtentPlace();
     private final KeyEntry entry = new KeyEntry();
     private final Supplier<DirectBuffer> encoder = this::encode;
     private final KeyRecord absent = new KeyRecord();
@@ -20,20 +24,28 @@ final class KeyEntries {
     private int keyLength;
     private KeyRecord record;
     private RevisionView content;
+    private boolean hasPlace;
 
-    KeyEntries(KeyIndex index) {
+    KeyEntries(KeyIndex index, BTree revisions) {
+        this.revisions = revisions;
         this.index = index;
     }
 
+    /** A long value gets its place from the next read: its extent is not in the file yet. */
     void onPut(DirectBuffer buffer, int offset, int length, KeyRecord newest, RevisionView version) {
         if (prepare(buffer, offset, length, newest, version)) {
             index.update(buffer, offset, length, encoder);
         }
     }
 
-    /** A read has found a key's newest version in the trees. {@code version} is null if it did not read the value. */
+    /**
+     * A read has found a key's newest version in the trees. {@code version} is what the tree of revisions found last,
+     * or null if the read did not want the value.
+     */
     void onFound(KeyRange single, KeyRecord newest, RevisionView version) {
         if (prepare(single.buffer(), single.keyOffset(), single.keyLength(), newest, version)) {
+            hasPlace =
+                    version != null && version.valueLength() > KeyEntry.VALUE_LENGTH_MAX && revisions.foundPlace(place);
             index.offer(key, keyOffset, keyLength, encoder);
         }
     }
@@ -49,10 +61,11 @@ final class KeyEntries {
         keyLength = length;
         record = newest;
         content = version;
+        hasPlace = false;
         return length <= KeyIndex.KEY_LENGTH_MAX;
     }
 
     private DirectBuffer encode() {
-        return entry.encode(key, keyOffset, keyLength, record, content);
+        return entry.encode(key, keyOffset, keyLength, record, content, hasPlace ? place : null);
     }
 }

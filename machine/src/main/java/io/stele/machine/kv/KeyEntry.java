@@ -4,6 +4,7 @@ import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.RevisionView;
+import io.stele.storage.page.ExtentPlace;
 import io.stele.transport.Crc32c;
 import io.stele.transport.codec.KeyValueDecoder;
 import io.stele.transport.codec.KeyValueEncoder;
@@ -17,13 +18,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <pre>
  *   0        4              8             12
- *   +--------+--------------+-------------+------------------+
- *   | CRC32C | sub-revision | valueLength | KeyValue message |
- *   +--------+--------------+-------------+------------------+
+ *   +--------+--------------+-------------+------------------+---------------+
+ *   | CRC32C | sub-revision | valueLength | KeyValue message | [ExtentPlace] |
+ *   +--------+--------------+-------------+------------------+---------------+
  * </pre>
  *
- * <p>The checksum covers the rest. The message has the value only if that is short; {@code valueLength} is -1
- * if no read has asked for it. An absent key has version 0, and a mod revision since which it has been absent.
+ * <p>The checksum covers the rest. The message has the value if that is short. For a long one, the place of its extent
+ * follows once a read has found it. {@code valueLength} is -1 if no read has asked for the value. An absent key has
+ * version 0, and a mod revision since which it has been absent.
  */
 public final class KeyEntry {
     /** Longer values lie in extents, where the page cache holds them once. */
@@ -41,9 +43,11 @@ public final class KeyEntry {
     private final KeyValueEncoder encoder = new KeyValueEncoder();
     private final KeyValueDecoder pair = new KeyValueDecoder();
     private boolean hasValue;
+    private boolean hasPlace;
 
-    /** {@code content} is null if the value is not at hand. The result is valid until the next call. */
-    DirectBuffer encode(DirectBuffer key, int offset, int length, KeyRecord record, RevisionView content) {
+    /** {@code content} and {@code place} may be null. The result is valid until the next call. */
+    DirectBuffer encode(
+            DirectBuffer key, int offset, int length, KeyRecord record, RevisionView content, ExtentPlace place) {
         buffer.putInt(SUB, record.modSubRevision);
         buffer.putInt(VALUE_LENGTH, content == null ? UNKNOWN : content.valueLength());
         encoder.wrapAndApplyHeader(buffer, PAIR, header)
@@ -58,6 +62,10 @@ public final class KeyEntry {
             encoder.putValue(key, offset, 0);
         }
         int end = encoder.limit();
+        if (place != null) {
+            place.encode(buffer, end);
+            end += ExtentPlace.ENCODED_LENGTH;
+        }
         buffer.putInt(0, crc.of(buffer, SUB, end - SUB));
         encoded.wrap(buffer, 0, end);
         return encoded;
@@ -78,6 +86,7 @@ public final class KeyEntry {
                 .skipKey();
         int keyOffset = pair.limit() - keyLength;
         hasValue = pair.skipValue() == valueLength();
+        hasPlace = entryLength > pair.limit();
         return Bytes.equal(buffer, keyOffset, keyLength, key, offset, length);
     }
 
@@ -110,6 +119,19 @@ public final class KeyEntry {
 
     boolean hasValue() {
         return hasValue;
+    }
+
+    boolean hasPlace() {
+        return hasPlace;
+    }
+
+    ExtentPlace place(ExtentPlace into) {
+        return into.decode(buffer, pair.limit());
+    }
+
+    /** Adds the pair of an entry that {@link #hasPlace}. The caller fills in the value. */
+    void writeKeyAndGap(ReplyEncoder reply) {
+        reply.keyAndGap(buffer, PAIR, pair.limit() - PAIR, valueLength(), pair.modRevision(), buffer.getInt(SUB));
     }
 
     int valueLength() {

@@ -11,6 +11,7 @@ import io.stele.machine.record.StateDigest;
 import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
+import io.stele.storage.page.ExtentAccess;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.SharedExtents;
 import io.stele.storage.page.layout.Slice;
@@ -92,7 +93,7 @@ public final class KeySpace {
         prefetcher = new Prefetcher(store, this);
         chain = new VersionChain(revisions, metadata);
         this.index = index;
-        entries = new KeyEntries(index);
+        entries = new KeyEntries(index, revisions);
         sharedCompactRevision = metadata.compactRevision();
         this.metadata = metadata;
         compactedAtBegin = metadata.compactRevision();
@@ -137,6 +138,11 @@ public final class KeySpace {
 
     public KeyIndex index() {
         return index;
+    }
+
+    /** On any thread. */
+    ExtentAccess newExtentAccess() {
+        return store.sharedExtents().newAccess();
     }
 
     /** Sets the listener that is called for every change. */

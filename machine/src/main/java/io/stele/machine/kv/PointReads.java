@@ -21,7 +21,7 @@ public final class PointReads {
     /** Completes the RangeReply that was begun at {@code at}. The query's revision must be readable. */
     public void read(RangeQuery query, int at, ReplyEncoder reply) {
         long revision = query.revisionOr(space.revision());
-        if (lookup.answer(query, revision, at, reply)) {
+        if (lookup.answer(query, revision, at, Integer.MAX_VALUE, reply)) {
             return;
         }
         KeyRange key = query.range();

@@ -351,9 +351,12 @@ public final class ReplyEncoder {
         rangeReply.flags().clear().more(more).partial(partial);
     }
 
-    /** Discards the message that was begun last. */
+    /** Discards the messages from this one on. */
     public void cancel(int at) {
         position = at;
+        while (!longValues.isEmpty() && longValues.get(longValues.size() - 1).pairOffset() >= at) {
+            longValues.remove(longValues.size() - 1);
+        }
     }
 
     int beginDeleteRange(long correlationId, boolean nested) {
@@ -570,8 +573,18 @@ public final class ReplyEncoder {
         keyValue.createRevision(content.createRevision()).modRevision(modRevision);
         keyValue.version(content.version()).lease(content.lease());
         keyValue.putKey(content.buffer(), content.keyOffset(), content.keyLength());
-        buffer.putInt(keyValue.limit(), valueLength, KeyValueEncoder.BYTE_ORDER);
-        int end = nextValueOffset(content.keyLength()) + valueLength;
+        endWithGap(nextValueOffset(content.keyLength()), valueLength, modRevision, sub);
+    }
+
+    /** Likewise from a pair that is encoded with an empty value. */
+    void keyAndGap(DirectBuffer pair, int offset, int length, int valueLength, long modRevision, int sub) {
+        buffer.putBytes(position, pair, offset, length);
+        endWithGap(position + length, valueLength, modRevision, sub);
+    }
+
+    private void endWithGap(int valueOffset, int valueLength, long modRevision, int sub) {
+        buffer.putInt(valueOffset - KeyValueEncoder.valueHeaderLength(), valueLength, KeyValueEncoder.BYTE_ORDER);
+        int end = valueOffset + valueLength;
         buffer.checkLimit(end);
         if (valueLength > CutFrameDescriptor.WHOLE_VALUE_LENGTH_MAX) {
             longValues.add(new CutValues.Value(position, end, valueLength, modRevision, sub));
