@@ -2,6 +2,8 @@ package io.stele.server.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.stele.index.ChronicleKeyIndex;
+import io.stele.index.IndexContext;
 import io.stele.server.Server;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
@@ -75,6 +77,11 @@ final class CdsTrainingCommand implements Callable<Integer> {
             LoggerFactory.getLogger(CdsTrainingCommand.class)
                     .info("{} of {} sample requests succeeded", load.succeededCount(), load.sentCount());
         }
+        // A member builds its first map only after many reads. Archived classes take none of its own memory.
+        new ChronicleKeyIndex(new IndexContext()
+                        .buildInBackground(false)
+                        .notices(LoggerFactory.getLogger(CdsTrainingCommand.class)::warn))
+                .close();
         return 0;
     }
 
