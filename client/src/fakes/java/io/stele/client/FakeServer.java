@@ -25,6 +25,7 @@ import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
+import io.stele.transport.codec.ProbeRequestDecoder;
 import io.stele.transport.codec.PutReplyEncoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeReplyEncoder;
@@ -250,6 +251,10 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         long correlationId = ReplySplitter.correlationId(frame, offset);
         if (RequestFrame.templateId(frame, offset) == LeaseTimeToLiveRequestDecoder.TEMPLATE_ID) {
             timeToLive(connectionId, correlationId);
+            return;
+        }
+        if (RequestFrame.templateId(frame, offset) == ProbeRequestDecoder.TEMPLATE_ID) {
+            error(connectionId, correlationId, ErrorCode.UNIMPLEMENTED, "a fake member confirms no reads", true);
             return;
         }
         boolean isRefused = isCutOff && RequestFrame.templateId(frame, offset) != MemberListRequestDecoder.TEMPLATE_ID;

@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.transport.codec.ErrorCode;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +95,18 @@ public final class BlockingClient {
 
     public GetResult get(Bytes key, GetOptions options) {
         return await(kv().get(key, options));
+    }
+
+    public GetAllResult getAll(String... keys) {
+        return await(kv().getAll(keys));
+    }
+
+    public GetAllResult getAll(Collection<Bytes> keys) {
+        return await(kv().getAll(keys));
+    }
+
+    public GetAllResult getAll(Collection<Bytes> keys, GetOptions options) {
+        return await(kv().getAll(keys, options));
     }
 
     /** Reads the first page now, and each further one when an iteration reaches it. See {@link KvClient#page}. */

@@ -39,6 +39,14 @@ abstract class Call<T> implements ReplyHandler {
     /** The timeout that the caller has set for this call; 0 if the client's applies. */
     long ownTimeoutNs;
 
+    /** Whether it reads only single keys, all with the same consistency, so that any member may be asked. */
+    boolean isPointRead;
+
+    boolean isSerializable;
+
+    /** The highest revision that the client had seen when the call began. */
+    private long seenRevision;
+
     /** Null unless the call is traced. */
     CallSpan span;
 
@@ -85,6 +93,7 @@ abstract class Call<T> implements ReplyHandler {
     private HeapBuffer gathered;
 
     private int gatheredLength;
+    private boolean hasAllFrames;
 
     Call(SteleClient client, byte[] request, boolean isWrite) {
         this.client = client;
@@ -107,6 +116,38 @@ abstract class Call<T> implements ReplyHandler {
     final void begin(long timeoutNs) {
         startNs = client.scheduler().nanoTime();
         deadlineNs = startNs + timeoutNs;
+        seenRevision = client.history().revision();
+    }
+
+    /** Whether this frame would take a serializable read back in time. A restore lowers the client's revision. */
+    final boolean isTooOld(DirectBuffer reply, int offset) {
+        long revision = isSerializable ? Session.revision(reply, offset) : 0;
+        return revision > 0
+                && revision < seenRevision
+                && revision < client.history().revision();
+    }
+
+    /** Keeps a frame for {@link #deliverFrames}. Returns false for a chunk of a range, which cannot be kept. */
+    final boolean hold(DirectBuffer buffer, int offset, int length) {
+        hasAllFrames = !ReplySplitter.isPartial(buffer, offset);
+        gather(buffer, offset, length);
+        return hasAllFrames || RequestFrame.templateId(buffer, offset) != RangeReplyDecoder.TEMPLATE_ID;
+    }
+
+    final boolean hasFrames() {
+        return gathered != null;
+    }
+
+    final boolean hasAllFrames() {
+        return hasAllFrames;
+    }
+
+    final void deliverFrames() {
+        try {
+            receive(gathered, 0, gatheredLength, false);
+        } catch (RuntimeException | Error e) {
+            fail(ErrorCode.INTERNAL, Outcome.UNKNOWN, "cannot process the reply: " + e);
+        }
     }
 
     final boolean hasOwnTimeout() {
@@ -148,6 +189,7 @@ abstract class Call<T> implements ReplyHandler {
     boolean restart() {
         gathered = null;
         gatheredLength = 0;
+        hasAllFrames = false;
         return true;
     }
 
@@ -172,6 +214,7 @@ abstract class Call<T> implements ReplyHandler {
     }
 
     private void receive(DirectBuffer buffer, int offset, int length, boolean isPartial) {
+        client.history().onRevision(identity.clusterId(), Session.revision(buffer, offset));
         if (future.isSettled()) { // cancelled, or its handler has failed: drop the rest
             if (!isPartial) {
                 client.dispatcher.settled(this, false, false);

@@ -30,6 +30,7 @@ public final class ClientContext {
     int threadCount = 1;
     boolean useEpoll = true;
     boolean failFast;
+    boolean spreadReads = true;
     long answerTimeoutNs = Duration.ofMillis(500).toNanos();
     boolean connectLazily;
     Supplier<Credentials> credentials;
@@ -267,6 +268,15 @@ public final class ClientContext {
      */
     public ClientContext cluster(boolean value) {
         isCluster = value;
+        return this;
+    }
+
+    /**
+     * In cluster mode, whether gets of single keys go to all healthy members, and take one round trip. That needs a
+     * connection to each member. Otherwise the leader serves them. Default: true.
+     */
+    public ClientContext spreadReads(boolean value) {
+        spreadReads = value;
         return this;
     }
 

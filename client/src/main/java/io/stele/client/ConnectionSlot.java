@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.SendResult;
 import io.stele.transport.codec.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -18,7 +19,7 @@ import org.agrona.DirectBuffer;
  *        '-- closed &lt;---'          a replacement can be dialled while the current one is still in use
  * </pre>
  */
-final class ConnectionSlot {
+final class ConnectionSlot implements SessionOwner {
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -39,6 +40,10 @@ final class ConnectionSlot {
     private final Connector connector;
     private final Endpoints endpoints;
     private final HeapBuffer membersRequest = new HeapBuffer(new RequestWriter().memberList(false));
+
+    /** Null if all reads use this slot's own connection. */
+    private final ReadRouter reads;
+
     private int turn;
     private int failureCount;
     private boolean hasConnected;
@@ -68,6 +73,21 @@ final class ConnectionSlot {
         this.connector = connector;
         this.endpoints = endpoints;
         turn = index;
+        reads = context.isCluster() && context.spreadReads && !client.isForStreams()
+                ? new ReadRouter(client, context, connector, this)
+                : null;
+    }
+
+    /** Sends a call on the slot's session, or a read to any member. Returns a {@link SendResult}. */
+    int send(Call<?> call, Session current) {
+        int result = reads != null && call.isPointRead && current.supportsProbes()
+                ? reads.offer(call)
+                : SendResult.NOT_CONNECTED;
+        return result == SendResult.NOT_CONNECTED ? current.send(call, call, 0) : result;
+    }
+
+    Session newSession(SessionOwner owner, Endpoint endpoint) {
+        return new Session(this, owner, endpoint, context.inFlightMax, context.requestTimeoutNs);
     }
 
     Session session() {
@@ -95,10 +115,7 @@ final class ConnectionSlot {
         return endpoints;
     }
 
-    void onRepliesRead(Session reader, long highestRevision) {
-        if (highestRevision > 0) {
-            client.history().onRevision(reader.identity().clusterId(), highestRevision);
-        }
+    void onRepliesRead() {
         client.callbacks().queue().flush();
         client.dispatcher.backlog.drain(); // the replies have freed capacity
     }
@@ -108,7 +125,8 @@ final class ConnectionSlot {
         return client.isForStreams() || context.directCallbacks;
     }
 
-    boolean isClusterMode() {
+    @Override
+    public boolean watchesSilence() {
         return context.isCluster();
     }
 
@@ -119,7 +137,7 @@ final class ConnectionSlot {
     }
 
     private void dial(Endpoint endpoint) {
-        Session next = new Session(this, endpoint, context.inFlightMax, context.requestTimeoutNs);
+        Session next = newSession(this, endpoint);
         dialled = next;
         endpoints.dial(connector, endpoint, next);
         if (context.isCluster()) {
@@ -140,7 +158,8 @@ final class ConnectionSlot {
         }
     }
 
-    void opened(Session opened) {
+    @Override
+    public void opened(Session opened) {
         boolean isReconnection;
         synchronized (this) {
             if (isClosed || opened != dialled) {
@@ -163,11 +182,17 @@ final class ConnectionSlot {
             endpoints.connected(
                     opened.endpoint(), opened.address(), opened.identity().memberId());
             Session before = session;
+            if (reads != null) {
+                reads.onSession(opened);
+            }
             session = opened;
             leaving = null;
             if (before != null) {
                 before.retire();
             }
+        }
+        if (reads != null) {
+            reads.onMemberList();
         }
         client.slotOpened();
         if (!authenticator().isLoginPending()) {
@@ -179,7 +204,8 @@ final class ConnectionSlot {
         }
     }
 
-    void closed(Session closed, String text) {
+    @Override
+    public void closed(Session closed, String text) {
         synchronized (this) {
             boolean isOurs = session == closed || dialled == closed;
             if (session == closed) {
@@ -213,7 +239,8 @@ final class ConnectionSlot {
     }
 
     /** The server is shutting down. It knows the new leader, and serves until the client has moved. */
-    void onServerStopping(Session left) {
+    @Override
+    public void onServerStopping(Session left) {
         synchronized (this) {
             if (session == left && context.isCluster() && endpoints.count() > 1) {
                 leaving = left;
@@ -230,7 +257,8 @@ final class ConnectionSlot {
     }
 
     /** The server has been silent for too long: fails over, if there is another endpoint. */
-    void onSilent(Session suspect) {
+    @Override
+    public void onSilent(Session suspect) {
         if (endpoints.count() > 1) {
             endpoints.onSuspicion(nanoTime());
             leave(suspect);
@@ -238,7 +266,8 @@ final class ConnectionSlot {
     }
 
     /** Replaces the session, and retries elsewhere the requests that are safe to retry. */
-    void leave(Session unusable) {
+    @Override
+    public void leave(Session unusable) {
         replace(unusable);
         unusable.abandon();
     }
@@ -255,7 +284,8 @@ final class ConnectionSlot {
     // ---- finding the leader
 
     /** Called with each reply's Raft term. A new term may have a new leader. */
-    void onTerm(Session source, long term) {
+    @Override
+    public void onTerm(Session source, long term) {
         if (term > termSeen && !authenticator().isLoginPending()) {
             termSeen = term;
             lookUpLeader(source);
@@ -263,7 +293,8 @@ final class ConnectionSlot {
     }
 
     /** The server was unavailable or is slow to respond. A leader lookup shows whether it is alive and has a leader. */
-    void probe(Session suspect) {
+    @Override
+    public void onSuspect(Session suspect) {
         lookUpLeader(suspect);
     }
 
@@ -296,7 +327,7 @@ final class ConnectionSlot {
         void send() {
             if (session != queried) {
                 done();
-            } else if (queried.sendProbe(membersRequest, this) < 0) {
+            } else if (queried.sendLookup(membersRequest, this) < 0) {
                 connector.schedule(this::send, NO_LEADER_NS);
             }
         }
@@ -316,6 +347,9 @@ final class ConnectionSlot {
             queried.heard();
             done();
             follow();
+            if (reads != null) {
+                reads.onMemberList();
+            }
         }
 
         @Override
@@ -403,6 +437,9 @@ final class ConnectionSlot {
             isClosed = true;
             current = session;
             next = dialled;
+        }
+        if (reads != null) {
+            reads.close();
         }
         if (current != null) {
             current.close();

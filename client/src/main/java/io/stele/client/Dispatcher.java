@@ -159,7 +159,8 @@ final class Dispatcher {
         int result = SendResult.NOT_CONNECTED;
         int first = connectionSlots.length == 1 ? 0 : Math.floorMod(call.threadId, connectionSlots.length);
         for (int i = 0; i < connectionSlots.length; i++) {
-            Session session = connectionSlots[(first + i) % connectionSlots.length].session();
+            ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
+            Session session = slot.session();
             if (session == null) {
                 continue;
             }
@@ -181,7 +182,7 @@ final class Dispatcher {
             call.identity = identity;
             call.authToken = client.authenticator().token();
             call.isLost = false;
-            result = session.send(call.request, 0, call.request.capacity(), call.isWrite, call, 0);
+            result = slot.send(call, session);
             if (result == SendResult.QUEUED) {
                 return result;
             }
@@ -222,6 +223,14 @@ final class Dispatcher {
     /** Submits from a later task on a network thread, because the current connection may be closing. */
     private void submitSoon(Call<?> call) {
         connector.schedule(() -> submit(call), 0);
+    }
+
+    /** Sends a read again as an ordinary request. Runs no application code. */
+    void repeatOnLeader(Call<?> call) {
+        call.isPointRead = false;
+        call.restart();
+        waiting.add(call);
+        submitSoon(call);
     }
 
     /** Retries a refused request with exponential backoff and jitter. */

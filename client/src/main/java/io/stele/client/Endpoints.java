@@ -144,6 +144,13 @@ final class Endpoints {
         return null;
     }
 
+    /** Each endpoint with the ID of its member, or 0 if that is unknown. The configured ones come first. */
+    synchronized Map<Endpoint, Long> memberIds() {
+        Map<Endpoint, Long> ids = new LinkedHashMap<>();
+        all.forEach(known -> ids.put(known.endpoint, known.memberId));
+        return ids;
+    }
+
     synchronized boolean isLeader(long memberId) {
         return memberId == leaderId;
     }

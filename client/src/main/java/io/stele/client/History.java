@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class History {
     static final String RESTORED = "stele: the cluster was restored or replaced";
+    static final String BEHIND = "stele: the member has not reached a revision that this client has seen";
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final System.Logger LOG = System.getLogger(History.class.getName());
@@ -18,7 +19,7 @@ final class History {
     private final SteleClient client;
     private final Runnable onRestore;
     private long clusterId;
-    private long highestRevision;
+    private volatile long highestRevision;
     private boolean isVerifying;
     private boolean mustVerifyAgain;
     private boolean isInDoubt;
@@ -43,7 +44,19 @@ final class History {
         return isInDoubt;
     }
 
-    synchronized void onRevision(long otherClusterId, long revision) {
+    /** The highest revision that the client has seen of the current history. */
+    long revision() {
+        return highestRevision;
+    }
+
+    /** Call before the application can see the revision. */
+    void onRevision(long otherClusterId, long revision) {
+        if (revision > highestRevision) {
+            raise(otherClusterId, revision);
+        }
+    }
+
+    private synchronized void raise(long otherClusterId, long revision) {
         if (clusterId == otherClusterId) {
             highestRevision = Math.max(highestRevision, revision);
         }

@@ -5,6 +5,8 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.TimingsFlag;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -159,7 +161,32 @@ public sealed class KvClient permits NamespacedKv {
             }
         };
         call.needsIndexes = options.selector() != null;
+        return startRead(call);
+    }
+
+    /** Timings describe the stages of an ordinary request, so a timed read is one. */
+    private <R> CompletableFuture<R> startRead(Call<R> call) {
+        client.writer().describe(call);
+        call.isPointRead &= !timed;
         return client.start(call, callOptions);
+    }
+
+    public CompletableFuture<GetAllResult> getAll(String... keys) {
+        return getAll(Arrays.stream(keys).map(Bytes::of).toList());
+    }
+
+    public CompletableFuture<GetAllResult> getAll(Collection<Bytes> keys) {
+        return getAll(keys, GetOptions.DEFAULT);
+    }
+
+    /**
+     * Reads any number of keys at one revision. Up to 128 take one request, unless the server's limits are lower. The
+     * timeout covers all requests.
+     *
+     * @throws IllegalArgumentException if the options have a range or a selector, or only count
+     */
+    public CompletableFuture<GetAllResult> getAll(Collection<Bytes> keys, GetOptions options) {
+        return new GetAll(client, this, client.resolve(callOptions), List.copyOf(keys), options).start();
     }
 
     /**
@@ -189,6 +216,8 @@ public sealed class KvClient permits NamespacedKv {
             }
         };
         call.needsIndexes = options.selector() != null;
+        client.writer().describe(call);
+        call.isPointRead = false;
         return streams.start(call, callOptions);
     }
 
@@ -233,7 +262,7 @@ public sealed class KvClient permits NamespacedKv {
                 return translation.apply(reader.txn(reply));
             }
         };
-        return client.start(call, callOptions);
+        return startRead(call);
     }
 
     private static boolean isReadOnly(Op.Txn txn) {

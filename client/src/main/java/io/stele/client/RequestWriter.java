@@ -8,6 +8,7 @@ import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
 import io.stele.transport.codec.IndexListRequestEncoder;
 import io.stele.transport.codec.PermissionType;
+import io.stele.transport.codec.ProbeRequestEncoder;
 import io.stele.transport.codec.SelectRequestEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -16,6 +17,11 @@ import java.util.List;
 final class RequestWriter extends RequestEncoder<byte[]> {
 
     private final SelectRequestEncoder select = new SelectRequestEncoder();
+
+    // Of the last operation:
+    private boolean hasOnlySingleKeys;
+    private boolean hasLinearizable;
+    private boolean hasSerializable;
 
     RequestWriter() {
         super(new HeapBuffer());
@@ -28,8 +34,24 @@ final class RequestWriter extends RequestEncoder<byte[]> {
 
     byte[] request(Op op) {
         limit = 0;
+        hasOnlySingleKeys = true;
+        hasLinearizable = false;
+        hasSerializable = false;
         op(op, 1);
         return copy();
+    }
+
+    /** Tells the call of the last operation what kind of read that is. */
+    void describe(Call<?> call) {
+        call.isSerializable = !call.isWrite && hasSerializable && !hasLinearizable;
+        call.isPointRead = !call.isWrite && hasOnlySingleKeys && hasSerializable != hasLinearizable;
+    }
+
+    byte[] probe() {
+        return end(new ProbeRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .correlationId(0)
+                .limit());
     }
 
     byte[] authChange(AuthChange change, String name, String role, String passwordHash, boolean noPassword) {
@@ -76,6 +98,10 @@ final class RequestWriter extends RequestEncoder<byte[]> {
         if (op instanceof Op.Put value) {
             put(value);
         } else if (op instanceof Op.Get value) {
+            hasOnlySingleKeys &=
+                    value.options().range() == KeyRange.ONE && value.options().selector() == null;
+            hasSerializable |= value.options().serializable();
+            hasLinearizable |= !value.options().serializable();
             if (value.options().selector() == null) {
                 get(value);
             } else {
@@ -144,6 +170,7 @@ final class RequestWriter extends RequestEncoder<byte[]> {
         if (depth > RequestFrame.TXN_DEPTH_MAX) {
             throw new IllegalArgumentException("transactions nested deeper than " + RequestFrame.TXN_DEPTH_MAX);
         }
+        hasOnlySingleKeys &= op.compares().isEmpty() && op.failure().isEmpty();
         appendTxn(op.compares().size(), op.success().size(), op.failure().size());
         for (Compare condition : op.compares()) {
             compare(condition);

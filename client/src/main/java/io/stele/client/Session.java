@@ -7,6 +7,7 @@ import io.stele.transport.HeapBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
+import io.stele.transport.TraceParent;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -35,9 +36,15 @@ import org.agrona.DirectBuffer;
  * reply, a timeout and a lost connection cannot race.
  */
 final class Session implements ServerHandler {
+    /**
+     * Further slots for lease renewals. Requests chained in callbacks retake each freed slot at once, and would
+     * otherwise let a lease expire.
+     */
     private static final int RENEWALS_MAX = 64;
+
+    private static final int PROBES_SCHEMA_VERSION_MIN = 4;
     private static final int RAW_PUT_LENGTH_MAX = 64 * 1024;
-    private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+    static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** All replies have the Raft term at the same offset. */
     private static final int TERM_OFFSET =
@@ -54,6 +61,7 @@ final class Session implements ServerHandler {
         long sentNs;
         long deadlineNs;
         boolean isWrite;
+        boolean isProbe;
         boolean isSent;
         boolean wasUsed;
         Authenticator.Token authToken;
@@ -65,21 +73,19 @@ final class Session implements ServerHandler {
     }
 
     private final ConnectionSlot connectionSlot;
+    private final SessionOwner owner;
     private final Endpoint endpoint;
     private final long timeoutNs;
     private final int inFlightMax;
     private final Pending[] pendings;
     private final int slotMask;
-    private final ArrayDeque<Pending> freeSlots;
+    private final ArrayDeque<Pending> freeSlots = new ArrayDeque<>();
+    private int createdCount;
+    private int requestCount;
+    private int probeCount;
 
     /** The slots that have ever been sent. Free slots are reused first, so sweeps skip most of a large table. */
     private final List<Pending> usedSlots = new ArrayList<>();
-
-    /**
-     * Reserved for lease renewals when no other slot is free. Requests chained in callbacks retake each freed slot at
-     * once, and would otherwise let a lease expire.
-     */
-    private final ArrayDeque<Pending> renewalSlots;
 
     /** Reserved for the leader lookup, so that a saturated server can still be probed. */
     private final Pending reserved;
@@ -98,7 +104,6 @@ final class Session implements ServerHandler {
     private ServerIdentity identity;
     private ConnectionToken credentials;
     private volatile InetAddress address;
-    private long highestRevision;
     private int sentCount;
     private boolean isSweeping;
 
@@ -120,22 +125,22 @@ final class Session implements ServerHandler {
     private boolean isRetired;
     private boolean isTlsFailure;
 
-    public Session(ConnectionSlot connectionSlot, Endpoint endpoint, int inFlightMax, long timeoutNs) {
+    Session(ConnectionSlot connectionSlot, SessionOwner owner, Endpoint endpoint, int inFlightMax, long timeoutNs) {
         this.connectionSlot = connectionSlot;
+        this.owner = owner;
         this.endpoint = endpoint;
         awakeNs = connectionSlot.nanoTime();
         silenceLimitNs = connectionSlot.silenceLimitNs();
         this.timeoutNs = timeoutNs;
         this.inFlightMax = inFlightMax;
-        pendings = new Pending[BitUtil.findNextPositivePowerOfTwo(inFlightMax + 1 + RENEWALS_MAX)];
+        pendings = new Pending[BitUtil.findNextPositivePowerOfTwo(2 * (inFlightMax + RENEWALS_MAX) + 1)];
         slotMask = pendings.length - 1;
-        freeSlots = new ArrayDeque<>(pendings.length);
-        renewalSlots = new ArrayDeque<>(pendings.length);
-        for (int slot = 0; slot < pendings.length; slot++) {
-            pendings[slot] = new Pending(slot);
-            offer(pendings[slot]);
-        }
-        reserved = pendings[inFlightMax];
+        reserved = newSlot();
+    }
+
+    /** The revision in a reply's header; 0 if it has none. */
+    static long revision(DirectBuffer reply, int offset) {
+        return reply.getLong(offset + REVISION_OFFSET, LITTLE_ENDIAN);
     }
 
     Endpoint endpoint() {
@@ -165,6 +170,10 @@ final class Session implements ServerHandler {
         return connection.wireVersion() >= IndexFrames.SCHEMA_VERSION_MIN;
     }
 
+    boolean supportsProbes() {
+        return !isEtcd() && connection.wireVersion() >= PROBES_SCHEMA_VERSION_MIN;
+    }
+
     boolean isEtcd() {
         return LinkConnection.isEtcd(connection);
     }
@@ -184,23 +193,36 @@ final class Session implements ServerHandler {
         if (length < MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES) {
             throw new IllegalArgumentException("a request of " + length + " bytes has no correlation ID");
         }
-        Pending pending = take(isWrite, handler, token);
-        return pending == null ? SendResult.BACK_PRESSURED : send(request, offset, length, pending);
+        return send(request, offset, length, take(inFlightMax, isWrite, handler, token), null);
+    }
+
+    /** Likewise for a call, which fits the server's frame limit. */
+    int send(Call<?> call, ReplyHandler handler, long token) {
+        Pending pending = take(inFlightMax + (call.hasPriority ? RENEWALS_MAX : 0), call.isWrite, handler, token);
+        return send(call.request, 0, call.request.capacity(), pending, call.sendsTrace() ? call.span.parent() : null);
+    }
+
+    /** Probes have as many slots again, so that they take none from the application. */
+    int sendProbe(DirectBuffer request, ReplyHandler handler, long token) {
+        return send(request, 0, request.capacity(), takeForProbe(handler, token), null);
     }
 
     /** Sends the leader lookup in the reserved slot. Only one may be pending. */
-    int sendProbe(DirectBuffer request, ReplyHandler handler) {
+    int sendLookup(DirectBuffer request, ReplyHandler handler) {
         reserved.handler = handler;
-        return send(request, 0, request.capacity(), reserved);
+        return send(request, 0, request.capacity(), reserved, null);
     }
 
-    private int send(DirectBuffer request, int offset, int length, Pending pending) {
+    private int send(DirectBuffer request, int offset, int length, Pending pending, TraceParent parent) {
+        if (pending == null) {
+            return SendResult.BACK_PRESSURED;
+        }
         int result = presentToken(pending);
         try {
             if (result == SendResult.QUEUED) {
-                result = pending.handler instanceof Call<?> call && call.sendsTrace()
-                        ? connection.send(request, offset, length, pending.correlationId, call.span.parent())
-                        : connection.send(request, offset, length, pending.correlationId);
+                result = parent == null
+                        ? connection.send(request, offset, length, pending.correlationId)
+                        : connection.send(request, offset, length, pending.correlationId, parent);
             }
         } catch (OutOfMemoryError e) { // no buffer for a long request until others have been sent
             result = SendResult.BACK_PRESSURED;
@@ -232,7 +254,7 @@ final class Session implements ServerHandler {
 
         key.boundsCheck(keyOffset, keyLength);
         value.boundsCheck(valueOffset, valueLength);
-        Pending pending = take(true, handler, token);
+        Pending pending = take(inFlightMax, true, handler, token);
         if (pending == null) {
             return SendResult.BACK_PRESSURED;
         }
@@ -241,7 +263,7 @@ final class Session implements ServerHandler {
                     .wrapAndApplyHeader(putBuffer, 0, headerEncoder)
                     .putKey(key, keyOffset, keyLength)
                     .putValue(value, valueOffset, valueLength);
-            return send(putBuffer, 0, length, pending);
+            return send(putBuffer, 0, length, pending, null);
         }
     }
 
@@ -251,33 +273,49 @@ final class Session implements ServerHandler {
         return result;
     }
 
-    private synchronized Pending take(boolean isWrite, ReplyHandler handler, long token) {
-        Pending pending = freeSlots.poll();
-        if (pending == null && handler instanceof Call<?> call && call.hasPriority) {
-            pending = renewalSlots.poll();
+    private synchronized Pending take(int limit, boolean isWrite, ReplyHandler handler, long token) {
+        if (requestCount >= limit) {
+            return null;
         }
-        if (pending != null) {
-            pending.isWrite = isWrite;
-            pending.handler = handler;
-            pending.token = token;
+        requestCount++;
+        return occupy(false, isWrite, handler, token);
+    }
+
+    private synchronized Pending takeForProbe(ReplyHandler handler, long token) {
+        if (probeCount >= inFlightMax + RENEWALS_MAX) {
+            return null;
         }
+        probeCount++;
+        return occupy(true, false, handler, token);
+    }
+
+    private Pending occupy(boolean isProbe, boolean isWrite, ReplyHandler handler, long token) {
+        Pending pending = freeSlots.isEmpty() ? newSlot() : freeSlots.pop();
+        pending.isProbe = isProbe;
+        pending.isWrite = isWrite;
+        pending.handler = handler;
+        pending.token = token;
         return pending;
     }
 
-    private void releaseSlot(Pending pending) {
+    private Pending newSlot() {
+        pendings[createdCount] = new Pending(createdCount);
+        return pendings[createdCount++];
+    }
+
+    private synchronized void releaseSlot(Pending pending) {
         pending.handler = null;
         pending.isSent = false;
         pending.correlationId += pendings.length;
-        offer(pending);
-    }
-
-    private synchronized void offer(Pending pending) {
-        int slot = (int) pending.correlationId & slotMask;
-        if (slot < inFlightMax) {
-            freeSlots.push(pending);
-        } else if (slot > inFlightMax) {
-            renewalSlots.push(pending);
+        if (pending == reserved) {
+            return;
         }
+        if (pending.isProbe) {
+            probeCount--;
+        } else {
+            requestCount--;
+        }
+        freeSlots.push(pending);
     }
 
     void close() {
@@ -309,7 +347,9 @@ final class Session implements ServerHandler {
     void abandon() {
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
-            if (pending.isSent && pending.handler instanceof Call<?> call && call.isRepeatable() && call.restart()) {
+            if (pending.isSent
+                    && (pending.handler instanceof ReadRound
+                            || (pending.handler instanceof Call<?> call && call.isRepeatable() && call.restart()))) {
                 fail(pending, ErrorCode.UNAVAILABLE, "no answer in time from " + endpoint);
             }
         }
@@ -318,7 +358,7 @@ final class Session implements ServerHandler {
 
     @Override
     public boolean onGoodbye(String text) {
-        connectionSlot.onServerStopping(this);
+        owner.onServerStopping(this);
         return true;
     }
 
@@ -327,7 +367,7 @@ final class Session implements ServerHandler {
         connection = value;
         identity = server;
         credentials = new ConnectionToken(connectionSlot.authenticator(), value);
-        connectionSlot.opened(this);
+        owner.opened(this);
     }
 
     @Override
@@ -359,24 +399,37 @@ final class Session implements ServerHandler {
 
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
-        connectionSlot.onTerm(this, buffer.getLong(offset + TERM_OFFSET, LITTLE_ENDIAN));
+        owner.onTerm(this, buffer.getLong(offset + TERM_OFFSET, LITTLE_ENDIAN));
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         Pending pending = pendings[(int) correlationId & slotMask];
-        hasHeard |= pending != reserved;
+        if (pending == null) {
+            return; // no request has had this ID
+        }
+        // A member's I/O threads answer rounds even while it hangs, so they do not show that it would take a write.
+        hasHeard |= pending != reserved && !(pending.handler instanceof ReadRound && owner.watchesSilence());
         if (pending.correlationId != correlationId || !pending.isSent) {
             return; // the request has timed out or was abandoned
         }
         ReplyHandler handler = pending.handler;
         long token = pending.token;
+        if (handler instanceof Call<?> call && isTooOld(call, buffer, offset)) {
+            verifyHistory();
+            owner.onSuspect(this);
+            done(pending);
+            call.onFailure(token, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, History.BEHIND);
+            return;
+        }
         if (RequestFrame.templateId(buffer, offset) == ErrorReplyDecoder.TEMPLATE_ID) {
             errorDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
             ErrorCode code = errorDecoder.code();
             Outcome outcome = pending.isWrite ? outcomeOfWrite(code) : Outcome.NOT_APPLIED;
             String text = errorDecoder.text();
+            if (outcome == Outcome.APPLIED) {
+                connectionSlot.history().onRevision(identity.clusterId(), revision(buffer, offset));
+            }
             if (code == ErrorCode.UNAVAILABLE) {
-                connectionSlot.probe(this);
-            } else if (!(handler instanceof Call)
-                    && connectionSlot.authenticator().canRecover(pending.authToken, text)) {
+                owner.onSuspect(this);
+            } else if (isRaw(handler) && connectionSlot.authenticator().canRecover(pending.authToken, text)) {
                 // Raw requests are not retried, but later ones need a valid token.
                 var unused = connectionSlot.authenticator().refresh(pending.authToken);
             }
@@ -384,7 +437,9 @@ final class Session implements ServerHandler {
             handler.onFailure(token, code, outcome, text);
             return;
         }
-        highestRevision = Math.max(highestRevision, buffer.getLong(offset + REVISION_OFFSET, LITTLE_ENDIAN));
+        if (isRaw(handler)) {
+            connectionSlot.history().onRevision(identity.clusterId(), revision(buffer, offset));
+        }
         hasWritten |= pending.isWrite;
         boolean isPartial = ReplySplitter.isPartial(buffer, offset);
         if (!isPartial) {
@@ -396,11 +451,26 @@ final class Session implements ServerHandler {
         }
     }
 
+    private static boolean isRaw(ReplyHandler handler) {
+        return !(handler instanceof Call || handler instanceof ReadRound);
+    }
+
+    /** etcd is exempt, because its gRPC proxy answers from a cache, with the revision of the cached reply. */
+    private boolean isTooOld(Call<?> call, DirectBuffer reply, int offset) {
+        return call.isTooOld(reply, offset)
+                && !isEtcd()
+                && (RequestFrame.templateId(reply, offset) != ErrorReplyDecoder.TEMPLATE_ID
+                        || errorDecoder
+                                        .wrapAndApplyHeader(reply, offset, headerDecoder)
+                                        .code()
+                                == ErrorCode.OUT_OF_RANGE);
+    }
+
     /** etcd sends a long result as one message, so the arrival of its bytes stands for that of chunks. */
     void onReceiving(long correlationId) {
         heard();
         Pending pending = pendings[(int) correlationId & slotMask];
-        if (pending.correlationId == correlationId && pending.isSent) {
+        if (pending != null && pending.correlationId == correlationId && pending.isSent) {
             restartTimeout(pending);
         }
     }
@@ -420,9 +490,7 @@ final class Session implements ServerHandler {
             hasHeard = false;
             heard();
         }
-        long revision = highestRevision;
-        highestRevision = 0;
-        connectionSlot.onRepliesRead(this, revision);
+        connectionSlot.onRepliesRead();
     }
 
     /** Records that the server is responsive. */
@@ -439,7 +507,7 @@ final class Session implements ServerHandler {
     }
 
     /** Whether this error proves that the write was not applied and never will be. */
-    private static boolean isDefinite(ErrorCode code) {
+    static boolean isDefinite(ErrorCode code) {
         return switch (code) {
             case INVALID_ARGUMENT,
                     NOT_FOUND,
@@ -496,7 +564,7 @@ final class Session implements ServerHandler {
     @Override
     public void onClosed(String text) {
         // Detach the session first, so that the retries below do not pick it again.
-        connectionSlot.closed(this, text);
+        owner.closed(this, text);
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
             if (pending.isSent) {
@@ -530,10 +598,10 @@ final class Session implements ServerHandler {
                 fail(pending, ErrorCode.DEADLINE_EXCEEDED, Call.TIMED_OUT);
             }
         }
-        if (connectionSlot.isClusterMode() && sentCount > 0) {
+        if (owner.watchesSilence() && sentCount > 0) {
             checkSilence(Math.min(nowNs - heardNs, nowNs - awakeNs));
-        } else if (!connectionSlot.isClusterMode() && !isRetired && isDead) {
-            connectionSlot.leave(this); // the host may be gone, and TCP would retransmit for 15 minutes
+        } else if (!owner.watchesSilence() && !isRetired && isDead) {
+            owner.leave(this); // the host may be gone, and TCP would retransmit for 15 minutes
         }
         isSweeping = sentCount > 0;
         if (isSweeping) {
@@ -579,10 +647,10 @@ final class Session implements ServerHandler {
             if (isRetired) {
                 abandon(); // a retired session cannot be probed
             } else {
-                connectionSlot.onSilent(this);
+                owner.onSilent(this);
             }
         } else if (silentNs > silenceLimitNs / 2) {
-            connectionSlot.probe(this); // a server that is busy with a long request still answers the probe
+            owner.onSuspect(this); // a server that is busy with a long request still answers the probe
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 
@@ -53,6 +54,10 @@ public final class SteleClient implements ClientView, AutoCloseable {
     final Releases releases;
     final UpdateQueues updates = new UpdateQueues();
     final WriteTrackers writeTrackers;
+
+    /** The keys in one transaction of a {@link GetAll}. It falls when a server refuses that many. */
+    final AtomicInteger txnOpsMax = new AtomicInteger(GetAll.KEYS_MAX);
+
     private final History history;
     private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);

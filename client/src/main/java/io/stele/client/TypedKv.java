@@ -1,9 +1,14 @@
 package io.stele.client;
 
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,6 +32,21 @@ public final class TypedKv<T> {
     public CompletableFuture<Optional<T>> get(Bytes key) {
         return kv.get(key)
                 .thenApply(result -> Optional.ofNullable(result.first()).map(this::decode));
+    }
+
+    public CompletableFuture<Map<String, T>> getAll(String... keys) {
+        return kv.getAll(keys).thenApply(result -> decodeAll(result, Bytes::utf8));
+    }
+
+    /** Reads the values of many keys at one revision. The map lacks the keys that do not exist. */
+    public CompletableFuture<Map<Bytes, T>> getAll(Collection<Bytes> keys) {
+        return kv.getAll(keys).thenApply(result -> decodeAll(result, Function.identity()));
+    }
+
+    private <K> Map<K, T> decodeAll(GetAllResult result, Function<Bytes, K> keys) {
+        Map<K, T> values = new LinkedHashMap<>();
+        result.pairs().forEach((key, pair) -> values.put(keys.apply(key), decode(pair)));
+        return Collections.unmodifiableMap(values);
     }
 
     public CompletableFuture<PutResult> put(String key, T value) {

@@ -1,0 +1,104 @@
+package io.stele.client;
+
+import io.stele.client.internal.Unblocked;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * One read of many keys at one revision, as read-only transactions. The first fixes the revision, and the others follow
+ * together. Servers do not announce their limits, so a read that exceeds one starts over with half as many keys in
+ * each.
+ */
+final class GetAll {
+    /** The default of {@code --max-txn-ops}. */
+    static final int KEYS_MAX = 128;
+
+    private final SteleClient client;
+    private final KvClient kv;
+    private final CallOptions callOptions;
+    private final List<Bytes> keys;
+    private final GetOptions options;
+    private final CompletableFuture<GetAllResult> result;
+    private final long deadlineNs;
+
+    GetAll(SteleClient client, KvClient kv, CallOptions callOptions, List<Bytes> keys, GetOptions options) {
+        if (options.range() != KeyRange.ONE || options.selector() != null || options.countOnly()) {
+            throw new IllegalArgumentException("getAll reads single keys, and takes no range, selector or count");
+        }
+        this.client = client;
+        this.kv = kv;
+        this.callOptions = callOptions;
+        this.keys = keys;
+        this.options = options;
+        result = client.newCompoundFuture();
+        deadlineNs = client.scheduler().nanoTime() + callOptions.timeoutNs();
+    }
+
+    CompletableFuture<GetAllResult> start() {
+        return attempt(Math.min(keys.size(), client.txnOpsMax.get()));
+    }
+
+    private CompletableFuture<GetAllResult> attempt(int count) {
+        var unused = read(0, count, options)
+                .thenCompose(first -> Unblocked.call(() -> readRest(first, count)))
+                .handle((all, failure) -> failure == null ? result.complete(all) : onFailure(failure, count));
+        return result;
+    }
+
+    private CompletableFuture<GetAllResult> readRest(TxnResult first, int count) {
+        long revision =
+                options.revision() > 0 ? options.revision() : first.header().revision();
+        List<CompletableFuture<TxnResult>> parts = new ArrayList<>();
+        for (int from = count; from < keys.size(); from += count) {
+            parts.add(read(from, count, options.withRevision(revision)));
+        }
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> {
+                    Map<Bytes, KeyValue> pairs = new LinkedHashMap<>();
+                    collect(first, pairs);
+                    parts.forEach(part -> collect(part.join(), pairs));
+                    return new GetAllResult(first.header(), revision, Collections.unmodifiableMap(pairs));
+                });
+    }
+
+    private static void collect(TxnResult part, Map<Bytes, KeyValue> into) {
+        for (OpResult get : part.results()) {
+            ((GetResult) get).pairs().forEach(pair -> into.put(pair.key(), pair));
+        }
+    }
+
+    private CompletableFuture<TxnResult> read(int from, int count, GetOptions at) {
+        long remainingNs = deadlineNs - client.scheduler().nanoTime();
+        if (remainingNs <= 0 || result.isDone()) {
+            return CompletableFuture.failedFuture(
+                    new SteleException(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, Call.TIMED_OUT));
+        }
+        List<Op> gets = new ArrayList<>(count);
+        keys.subList(from, Math.min(keys.size(), from + count)).forEach(key -> gets.add(Op.get(key, at)));
+        return kv.with(new CallOptions(remainingNs, callOptions.tracer()))
+                .commit(new Op.Txn(List.of(), gets, List.of()));
+    }
+
+    /** Returns whether the read has ended. */
+    private boolean onFailure(Throwable failure, int count) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        boolean isTooMany = ApiError.TOO_MANY_OPERATIONS.text().equals(cause.getMessage());
+        if (count > 1 && (isTooMany || ApiError.REQUEST_TOO_LARGE.text().equals(cause.getMessage()))) {
+            if (isTooMany) {
+                client.txnOpsMax.accumulateAndGet(count / 2, Math::min);
+            }
+            return Unblocked.call(() -> attempt(count / 2)).isDone();
+        }
+        if (options.revision() <= 0 && ApiError.COMPACTED.text().equals(cause.getMessage())) {
+            return Unblocked.call(() -> attempt(count)).isDone();
+        }
+        return result.completeExceptionally(cause);
+    }
+}

@@ -1,0 +1,149 @@
+package io.stele.client;
+
+import io.stele.client.ClientContext.Endpoint;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps a connection for reads open to each member other than the {@link ConnectionSlot}'s own. It dials the endpoints
+ * that a failover would, but its failures do not affect where the slot connects.
+ */
+final class ReadConnections {
+    private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ConnectionSlot slot;
+    private final ReadRouter router;
+    private final Connector connector;
+    private final Scheduler scheduler;
+    private final Map<Endpoint, Link> links = new LinkedHashMap<>();
+    private boolean isClosed;
+
+    ReadConnections(ConnectionSlot slot, ReadRouter router, Connector connector, Scheduler scheduler) {
+        this.slot = slot;
+        this.router = router;
+        this.connector = connector;
+        this.scheduler = scheduler;
+    }
+
+    /** Opens the connections that are missing, and closes those that are no longer of use. */
+    synchronized void update() {
+        Session main = slot.session();
+        if (isClosed || main == null) {
+            return;
+        }
+        Map<Endpoint, Long> known = main.supportsProbes() ? slot.endpoints().memberIds() : Map.of();
+        for (Link link : List.copyOf(links.values())) {
+            if (!known.containsKey(link.endpoint)) {
+                links.remove(link.endpoint);
+                link.drop();
+            } else if (link.isOpen && !isOtherMember(link.session, main)) {
+                link.drop();
+            }
+        }
+        known.forEach((endpoint, memberId) ->
+                links.computeIfAbsent(endpoint, Link::new).dialIfUseful(memberId, main));
+    }
+
+    synchronized void close() {
+        isClosed = true;
+    }
+
+    private static boolean isOtherMember(Session session, Session main) {
+        return session.identity().clusterId() == main.identity().clusterId()
+                && session.identity().memberId() != main.identity().memberId();
+    }
+
+    private boolean isConnected(long memberId) {
+        return links.values().stream().anyMatch(link -> link.isOpen && link.memberId == memberId);
+    }
+
+    /** The connection to one endpoint. */
+    private final class Link implements SessionOwner {
+        private final Endpoint endpoint;
+
+        /** The member that answered here last; 0 if none has. */
+        private long memberId;
+
+        private Session session;
+        private boolean isOpen;
+        private boolean isBackingOff;
+        private long backoffNs;
+
+        Link(Endpoint endpoint) {
+            this.endpoint = endpoint;
+        }
+
+        void dialIfUseful(long advertisedId, Session main) {
+            long expectedId = advertisedId == 0 ? memberId : advertisedId;
+            if (session == null
+                    && !isBackingOff
+                    && expectedId != main.identity().memberId()
+                    && !isConnected(expectedId)) {
+                session = slot.newSession(this, endpoint);
+                slot.endpoints().dial(connector, endpoint, session);
+            }
+        }
+
+        @Override
+        public void opened(Session opened) {
+            synchronized (ReadConnections.this) {
+                Session main = slot.session();
+                memberId = opened.identity().memberId();
+                if (opened != session
+                        || main == null
+                        || !opened.supportsProbes()
+                        || !isOtherMember(opened, main)
+                        || isConnected(memberId)) {
+                    opened.close();
+                    return;
+                }
+                isOpen = true;
+                backoffNs = 0;
+                router.add(opened);
+            }
+        }
+
+        @Override
+        public void closed(Session closed, String text) {
+            synchronized (ReadConnections.this) {
+                if (closed != session) {
+                    return;
+                }
+                drop();
+                isBackingOff = true;
+                backoffNs = Math.min(BACKOFF_MAX_NS, Math.max(BACKOFF_MIN_NS, 2 * backoffNs));
+                connector.schedule(this::endBackoff, scheduler.random(backoffNs / 2, backoffNs + 1));
+            }
+        }
+
+        @Override
+        public void onServerStopping(Session stopping) {
+            closed(stopping, "the server is stopping");
+        }
+
+        @Override
+        public void leave(Session silent) {
+            silent.close();
+        }
+
+        private void endBackoff() {
+            synchronized (ReadConnections.this) {
+                isBackingOff = false;
+                update();
+            }
+        }
+
+        /** A connection that is still being dialled is closed when it opens. */
+        void drop() {
+            if (isOpen) {
+                router.remove(session);
+                session.retire();
+            }
+            isOpen = false;
+            session = null;
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.stele.client;
+
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.RangeRequestEncoder;
+import org.agrona.MutableDirectBuffer;
+
+/** Switches an encoded linearizable read between its two forms. Not thread-safe. */
+final class ReadFlags {
+    private final MessageSequence messages = new MessageSequence();
+    private final RangeRequestEncoder range = new RangeRequestEncoder();
+
+    /** Sets whether the member reads at its own commit index, and leaves the confirmation to the client. */
+    void confirmedByClient(MutableDirectBuffer request, boolean value) {
+        messages.wrap(request, 0, request.capacity());
+        while (messages.next()) {
+            if (messages.templateId() == RangeRequestEncoder.TEMPLATE_ID) {
+                range.wrap(request, messages.bodyOffset())
+                        .flags()
+                        .serializable(value)
+                        .committed(value);
+            }
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.stele.client;
+
+import io.stele.transport.SendResult;
+import io.stele.transport.codec.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Spreads the reads of single keys over the members. The reads that have gathered when a network thread gets to them
+ * form one {@link ReadRound}. A read that fails there in any way is repeated as an ordinary request to the leader.
+ *
+ * <p>While there are reads, a <em>survey</em> regularly probes all members, also those that get no reads. A quiet
+ * client sends nothing, and keeps what it has learned.
+ *
+ * <p>No application code runs under this object's lock.
+ */
+final class ReadRouter {
+    /** Also the time from the first read to the first dial, so that a program that reads once and ends pays nothing. */
+    private static final long SURVEY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final SteleClient client;
+    private final ClientContext context;
+    private final Connector connector;
+    private final ReadConnections connections;
+    private final ReadMembers members = new ReadMembers();
+    private final List<Call<?>> linearizable = new ArrayList<>();
+    private final List<Call<?>> serializable = new ArrayList<>();
+
+    /** The calls whose held results stand. */
+    private final ArrayDeque<Call<?>> ready = new ArrayDeque<>();
+
+    /** The first {@link #openCount} await replies, and the others are free. */
+    private final List<ReadRound> rounds = new ArrayList<>();
+
+    private final List<Call<?>> late = new ArrayList<>();
+    private final Runnable flush = this::flush;
+    private final Runnable sweep = this::sweep;
+    private int openCount;
+    private int callCount;
+    private long surveyNs;
+    private long surveyedRevision;
+    private long sweptNs;
+    private boolean isFlushDue;
+    private boolean isSweeping;
+    private boolean hasRead;
+    private boolean isClosed;
+    private volatile boolean isStarted;
+
+    ReadRouter(SteleClient client, ClientContext context, Connector connector, ConnectionSlot slot) {
+        this.client = client;
+        this.context = context;
+        this.connector = connector;
+        connections = new ReadConnections(slot, this, connector, context.scheduler);
+    }
+
+    /** Returns a {@link SendResult}; {@code NOT_CONNECTED} if the read has to be an ordinary request. */
+    int offer(Call<?> call) {
+        int result = SendResult.NOT_CONNECTED;
+        synchronized (this) {
+            if (!hasRead) {
+                hasRead = true;
+                connector.schedule(this::start, SURVEY_INTERVAL_NS);
+            }
+            if (callCount >= context.inFlightMax) {
+                return SendResult.BACK_PRESSURED;
+            }
+            if (!isClosed && members.canServe(call.isSerializable)) {
+                (call.isSerializable ? serializable : linearizable).add(call);
+                callCount++;
+                result = SendResult.QUEUED;
+            }
+            if (isFlushDue || (result != SendResult.QUEUED && !isSurveyDue(call.startNs))) {
+                return result;
+            }
+            isFlushDue = true;
+        }
+        connector.execute(flush);
+        return result;
+    }
+
+    private void start() {
+        synchronized (this) {
+            members.startAt(context.scheduler.random(0, Integer.MAX_VALUE));
+        }
+        isStarted = true;
+        connections.update();
+    }
+
+    /** The slot has a new session, which is or will be the leader's. */
+    synchronized void onSession(Session session) {
+        members.leader(session.supportsProbes() ? memberOf(session) : null);
+        surveyedRevision = 0;
+    }
+
+    /** The members, their endpoints or their leader may have changed. */
+    void onMemberList() {
+        if (isStarted) {
+            connections.update();
+            survey();
+        }
+    }
+
+    synchronized void add(Session session) {
+        members.add(memberOf(session));
+        survey();
+    }
+
+    synchronized void remove(Session session) {
+        members.remove(session);
+    }
+
+    private static ReadMember memberOf(Session session) {
+        return new ReadMember(session, session.identity().memberId());
+    }
+
+    /** Hands all calls back to the dispatcher. The connections close with the connector. */
+    void close() {
+        connections.close();
+        synchronized (this) {
+            isClosed = true;
+            flush();
+            rounds.forEach(ReadRound::repeatAll);
+        }
+    }
+
+    private synchronized void flush() {
+        isFlushDue = false;
+        if (isSurveyDue(nanoTime())) {
+            survey(); // first, so that it does not measure the reads
+        }
+        send(linearizable, false);
+        send(serializable, true);
+    }
+
+    private void send(List<Call<?>> calls, boolean isSerializable) {
+        if (calls.isEmpty()) {
+            return;
+        }
+        if (!isClosed && members.canServe(isSerializable)) {
+            openRound().read(calls, isSerializable);
+        } else {
+            calls.forEach(this::repeat);
+        }
+        calls.clear();
+    }
+
+    private boolean isSurveyDue(long nowNs) {
+        return canSurvey() && nowNs - surveyNs >= SURVEY_INTERVAL_NS;
+    }
+
+    private boolean canSurvey() {
+        return !isClosed && members.leader() != null && members.all().size() > 1;
+    }
+
+    private synchronized void survey() {
+        surveyNs = nanoTime();
+        if (canSurvey()) {
+            openRound().survey();
+        }
+    }
+
+    private ReadRound openRound() {
+        if (!isSweeping) {
+            scheduleSweep(nanoTime());
+        }
+        if (openCount == rounds.size()) {
+            rounds.add(new ReadRound(this, members));
+        }
+        ReadRound round = rounds.get(openCount);
+        round.place = openCount++;
+        return round;
+    }
+
+    private void scheduleSweep(long nowNs) {
+        isSweeping = true;
+        sweptNs = nowNs;
+        connector.schedule(sweep, Session.SWEEP_INTERVAL_NS);
+    }
+
+    private void sweep() {
+        List<Call<?>> timedOut;
+        synchronized (this) {
+            long nowNs = nanoTime();
+            for (int i = 0; i < openCount; i++) {
+                rounds.get(i).onPause(nowNs - sweptNs - Session.SWEEP_INTERVAL_NS);
+                // Repeating a read is cheaper than a failover, so it happens sooner.
+                rounds.get(i).expire(nowNs, context.answerTimeoutNs / 4, late);
+            }
+            isSweeping = false;
+            if (openCount > 0) {
+                scheduleSweep(nowNs);
+            }
+            if (late.isEmpty()) {
+                return;
+            }
+            timedOut = List.copyOf(late);
+            late.clear();
+        }
+        timedOut.forEach(call -> call.fail(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, Call.TIMED_OUT));
+    }
+
+    /** Call without the lock. */
+    void deliverReady() {
+        for (Call<?> call = pollReady(); call != null; call = pollReady()) {
+            call.deliverFrames();
+        }
+    }
+
+    private synchronized Call<?> pollReady() {
+        return ready.poll();
+    }
+
+    // ---- for rounds, under the lock
+
+    long nanoTime() {
+        return context.scheduler.nanoTime();
+    }
+
+    /** A member is fit for serializable reads if it has all that the client and the previous survey have seen. */
+    long expectedRevision() {
+        return Math.max(surveyedRevision, client.history().revision());
+    }
+
+    void onSurveyed(long leadersRevision) {
+        surveyedRevision = leadersRevision;
+    }
+
+    void onReady(Call<?> call) {
+        ready.add(call);
+    }
+
+    void onLeft() {
+        callCount--;
+    }
+
+    void repeat(Call<?> call) {
+        onLeft();
+        client.dispatcher.repeatOnLeader(call);
+    }
+
+    void recycle(ReadRound round) {
+        rounds.get(--openCount).place = round.place;
+        Collections.swap(rounds, round.place, openCount);
+    }
+}

@@ -1,0 +1,326 @@
+package io.stele.client;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.client.internal.Network;
+import io.stele.transport.ApiError;
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.ReplySplitter;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.ErrorReplyEncoder;
+import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
+import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.transport.codec.MemberListRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.ProbeReplyEncoder;
+import io.stele.transport.codec.ProbeRequestDecoder;
+import io.stele.transport.codec.PutReplyEncoder;
+import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.codec.RangeReplyEncoder;
+import io.stele.transport.codec.RangeRequestDecoder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+
+/** Members in virtual time, which have only a term and a revision. A read returns no pairs, but its revision. */
+final class ModelCluster implements Scheduler {
+    static final long MS = 1_000_000;
+
+    private record Event(long atNs, long order, Runnable task) {}
+
+    /** One member. Its ID is its port. */
+    static final class Node {
+        final int id;
+        long term = 1;
+        long revision = 100;
+        long delayNs = 10 * MS;
+        int wireVersion = MessageHeaderEncoder.SCHEMA_VERSION;
+        int leaderId = 1;
+        boolean lags;
+        boolean isMute;
+        boolean dropsReads;
+        boolean deniesReads;
+        int dialCount;
+        int probeCount;
+        int readCount;
+
+        Node(int id) {
+            this.id = id;
+        }
+    }
+
+    final List<Node> nodes = new ArrayList<>();
+    final SplittableRandom random;
+    Node leader;
+    boolean hasQuorum = true;
+
+    /** The linearizable reads that a member had to confirm itself. */
+    int readIndexCount;
+
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::atNs).thenComparingLong(Event::order));
+    private final List<Wire> wires = new ArrayList<>();
+    private long nowNs;
+    private long eventCount;
+
+    ModelCluster(int size, long seed) {
+        random = new SplittableRandom(seed);
+        for (int id = 1; id <= size; id++) {
+            nodes.add(new Node(id));
+        }
+        leader = nodes.get(0);
+    }
+
+    ClientContext context() {
+        ClientContext context = new ClientContext()
+                .endpoints("127.0.0.1:1,127.0.0.1:2")
+                .connectLazily(true)
+                .directCallbacks(true)
+                .exactlyOnce(false);
+        context.scheduler = this;
+        context.threads = this;
+        context.networks = Sockets::new;
+        return context;
+    }
+
+    /** Commits a write. The members that lag, or are in an earlier term, do not learn of it. */
+    void write() {
+        leader.revision++;
+        nodes.stream()
+                .filter(node -> !node.lags && node.term == leader.term)
+                .forEach(node -> node.revision = leader.revision);
+    }
+
+    /** A bare quorum elects this member. The others, which may include the old leader, do not learn of it. */
+    void elect(int index) {
+        long term = leader.term + 1;
+        nodes.get(index).revision = leader.revision;
+        leader = nodes.get(index);
+        for (int i = 0; i <= nodes.size() / 2; i++) {
+            nodes.get((index + i) % nodes.size()).term = term;
+            nodes.get((index + i) % nodes.size()).leaderId = leader.id;
+        }
+    }
+
+    void heal(Node node) {
+        node.term = leader.term;
+        node.leaderId = leader.id;
+        node.revision = leader.revision;
+        node.lags = false;
+        node.isMute = false;
+        node.dropsReads = false;
+    }
+
+    void disconnect(Node node) {
+        List.copyOf(wires).stream().filter(wire -> wire.node == node).forEach(Wire::close);
+    }
+
+    @Override
+    public long nanoTime() {
+        return nowNs;
+    }
+
+    @Override
+    public long random(long origin, long bound) {
+        return random.nextLong(origin, bound);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        after(0, task);
+    }
+
+    @Override
+    public Runnable schedule(Runnable task, long delayNs) {
+        Event event = new Event(nowNs + delayNs, eventCount++, task);
+        events.add(event);
+        return () -> events.remove(event);
+    }
+
+    @Override
+    public void park(long durationNs) {
+        await(delay(durationNs));
+    }
+
+    @Override
+    public void await(CompletableFuture<?> future) {
+        long limitNs = nowNs + 600_000 * MS;
+        while (!future.isDone()) {
+            Event event = events.remove();
+            nowNs = event.atNs;
+            assertTrue(nowNs < limitNs, "a request never ends");
+            event.task.run();
+        }
+    }
+
+    @Override
+    public <T> T join(CompletableFuture<T> future) {
+        await(future);
+        return BlockingClient.await(future);
+    }
+
+    private final class Sockets implements Network {
+        @Override
+        public void open(String host, int port, boolean isTls, Receiver receiver) {
+            Node node = nodes.get(port - 1);
+            node.dialCount++;
+            after(2 * node.delayNs, () -> {
+                Wire wire = new Wire(node, receiver);
+                wires.add(wire);
+                receiver.onOpen(wire, new Network.Server(7, node.id, "model", "0", node.wireVersion, 1 << 20));
+            });
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            after(0, task);
+        }
+
+        @Override
+        public void schedule(Runnable task, long delayNs) {
+            after(delayNs, task);
+        }
+
+        @Override
+        public boolean inNetworkThread() {
+            return true;
+        }
+
+        @Override
+        public void close() {
+            nodes.forEach(ModelCluster.this::disconnect);
+        }
+    }
+
+    private final class Wire implements Network.Link {
+        private final Node node;
+        private final Network.Receiver receiver;
+        private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+        private long requestNs;
+        private long replyNs;
+
+        Wire(Node node, Network.Receiver receiver) {
+            this.node = node;
+            this.receiver = receiver;
+        }
+
+        @Override
+        public void send(byte[] frame) {
+            requestNs = Math.max(requestNs, nowNs + node.delayNs);
+            after(requestNs - nowNs, () -> serve(new HeapBuffer(frame)));
+        }
+
+        private void serve(HeapBuffer request) {
+            HeapBuffer reply = new HeapBuffer();
+            int length = answer(request, reply);
+            if (length == 0 || node.isMute) {
+                return;
+            }
+            new PutReplyEncoder()
+                    .wrap(reply, MessageHeaderEncoder.ENCODED_LENGTH)
+                    .correlationId(ReplySplitter.correlationId(request, 0))
+                    .revision(node.revision)
+                    .raftTerm(node.term);
+            replyNs = Math.max(replyNs, nowNs + node.delayNs);
+            after(replyNs - nowNs, () -> {
+                if (wires.contains(this)) {
+                    receiver.onReply(reply, 0, length);
+                }
+            });
+        }
+
+        private int answer(HeapBuffer request, HeapBuffer reply) {
+            return switch (RequestFrame.templateId(request, 0)) {
+                case ProbeRequestDecoder.TEMPLATE_ID -> probe(reply);
+                case RangeRequestDecoder.TEMPLATE_ID -> read(request, reply);
+                case MemberListRequestDecoder.TEMPLATE_ID -> {
+                    FakeCluster list = new FakeCluster();
+                    nodes.forEach(member -> list.add(member.id, "127.0.0.1:" + member.id));
+                    list.leader(node.leaderId);
+                    yield list.list(reply, 0, hasQuorum);
+                }
+                case PutRequestDecoder.TEMPLATE_ID -> {
+                    write();
+                    yield confirmed(
+                            reply,
+                            new PutReplyEncoder()
+                                    .wrapAndApplyHeader(reply, 0, header)
+                                    .limit());
+                }
+                case LeaseTimeToLiveRequestDecoder.TEMPLATE_ID ->
+                    confirmed(
+                            reply,
+                            new LeaseTimeToLiveReplyEncoder()
+                                    .wrapAndApplyHeader(reply, 0, header)
+                                    .limit());
+                default -> throw new AssertionError("unexpected request");
+            };
+        }
+
+        private int probe(HeapBuffer reply) {
+            node.probeCount++;
+            ByteBuffer voters = ByteBuffer.allocate(Long.BYTES * nodes.size()).order(ByteOrder.LITTLE_ENDIAN);
+            if (node.leaderId == node.id && hasQuorum) {
+                nodes.forEach(voter -> voters.putLong(voter.id));
+            }
+            return new ProbeReplyEncoder()
+                    .wrapAndApplyHeader(reply, 0, header)
+                    .memberId(node.id)
+                    .commitIndex(node.revision)
+                    .confirms((short) 1)
+                    .putVoters(voters.array(), 0, voters.position())
+                    .limit();
+        }
+
+        private int read(HeapBuffer request, HeapBuffer reply) {
+            node.readCount++;
+            if (node.dropsReads || node.deniesReads) {
+                return node.dropsReads ? 0 : error(reply, ApiError.PERMISSION_DENIED);
+            }
+            int length =
+                    new RangeReplyEncoder().wrapAndApplyHeader(reply, 0, header).limit();
+            if (new RangeRequestDecoder()
+                    .wrapAndApplyHeader(request, 0, new MessageHeaderDecoder())
+                    .flags()
+                    .serializable()) {
+                return length;
+            }
+            readIndexCount++;
+            return confirmed(reply, length);
+        }
+
+        private int confirmed(HeapBuffer reply, int length) {
+            if (!hasQuorum || node.term != leader.term) {
+                return error(reply, ApiError.NO_LEADER);
+            }
+            node.revision = leader.revision;
+            return length;
+        }
+
+        private int error(HeapBuffer reply, ApiError error) {
+            return new ErrorReplyEncoder()
+                    .wrapAndApplyHeader(reply, 0, header)
+                    .code(error.code())
+                    .text(error.text())
+                    .limit();
+        }
+
+        @Override
+        public void credentials(String token) {
+            throw new AssertionError("the model has no users");
+        }
+
+        @Override
+        public void close() {
+            if (wires.remove(this)) {
+                receiver.onClosed("closed");
+            }
+        }
+    }
+}
