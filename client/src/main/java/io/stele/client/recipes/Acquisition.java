@@ -104,8 +104,9 @@ final class Acquisition<R> {
         current.stopWaiting();
     }
 
-    /** Ends the call at once, without a result. */
+    /** Ends the call at once. */
     void giveUp() {
+        current.lastChance.complete(null);
         if (empty == null) {
             result.completeExceptionally(new CompletionException(new CancellationException()));
         } else {
@@ -133,7 +134,10 @@ final class Acquisition<R> {
             return Unblocked.call(() -> steps.apply(first));
         });
         CompletableFuture<R> outcome = sent.copy();
-        var unusedLoss = attempt.broken.whenComplete((never, failure) -> outcome.completeExceptionally(failure));
+        var unusedLoss = attempt.broken.whenComplete((never, failure) -> {
+            attempt.lastChance.complete(null);
+            outcome.completeExceptionally(failure);
+        });
         var unused = outcome.whenComplete((value, failure) -> {
             if (failure == null) {
                 deliver(attempt, value);

@@ -11,6 +11,11 @@ final class Attempt {
     /** Fails if something that the attempt owns is lost. Never completes normally. */
     final CompletableFuture<Void> broken = new CompletableFuture<>();
 
+    /**
+     * Completes just before a timeout or a loss ends the attempt. A result that its stages produce is still delivered.
+     */
+    final CompletableFuture<Void> lastChance = new CompletableFuture<>();
+
     private final CompletableFuture<?> result;
     private final List<Supplier<CompletableFuture<?>>> undos = new ArrayList<>();
     private final CompletableFuture<Void> undone = new CompletableFuture<>();

@@ -476,12 +476,38 @@ final class Claim {
         synchronized (this) {
             wanted = settlement;
         }
-        if (wanted == null) {
-            return FencedWrite.commit(client, new Op.Txn(compares, List.of(Op.delete(key)), List.of()))
+        if (wanted == null || wanted.evidence() == null) {
+            List<Op> ops = wanted == null ? List.of(Op.delete(key)) : wanted.ops();
+            return FencedWrite.commit(client, new Op.Txn(compares, ops, List.of()))
                     .thenApply(TxnResult::succeeded);
         }
-        Op.Txn txn =
-                new Op.Txn(compares, wanted.ops(), List.of(Op.txn(List.of(wanted.evidence()), List.of(), List.of())));
+        if (wanted.copy() == null) {
+            return settle(compares, wanted.ops(), wanted.evidence());
+        }
+        List<Op> all = new ArrayList<>(wanted.ops());
+        all.add(0, wanted.copy());
+        boolean wasSent = isRemovalSent;
+        return settle(compares, all, wanted.evidence()).exceptionallyCompose(failure -> {
+            if (!Failures.isTooLarge(failure)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            isRemovalSent = wasSent;
+            return copyIf(compares, wanted.copy())
+                    .thenCompose(copied -> settle(compares, wanted.ops(), wanted.evidence()));
+        });
+    }
+
+    /** A plain put is the shortest request that holds the value. It has no fence, so it may leave a second copy. */
+    private CompletableFuture<Void> copyIf(List<Compare> compares, Op.Put put) {
+        return client.kv()
+                .commit(new Op.Txn(compares, List.of(), List.of()))
+                .thenCompose(owned -> owned.succeeded()
+                        ? client.kv().put(put.key(), put.value()).thenAccept(copied -> {})
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Boolean> settle(List<Compare> compares, List<Op> ops, Compare evidence) {
+        Op.Txn txn = new Op.Txn(compares, ops, List.of(Op.txn(List.of(evidence), List.of(), List.of())));
         return FencedWrite.send(client, copy -> {
             boolean isRepeated = isRemovalSent;
             isRemovalSent = true;

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
  *   NAME/00007/RANDOM                   an item put by release 0.4.0 or older, ordered by its create revision
  *   NAME/~reserved/00007/...            hides that item: on a consumer's lease, or on one that times a delay
  *   NAME/~undeliverable/...             the queue of dead letters
+ *   NAME/~unseen/00007/...              its version is the number of that item's attempts that no worker got
  *   NAME/~waiting/LEASE                 a consumer's ticket: see {@link QueueReserver}
  * </pre>
  *
@@ -46,6 +47,7 @@ final class QueueKeys {
     final Bytes tickets;
 
     private final Bytes reservations;
+    private final Bytes unseen;
 
     /** The number of reservations and tickets at the last read. It sizes the next. */
     private volatile int busyCount;
@@ -54,6 +56,7 @@ final class QueueKeys {
         this.client = client;
         this.prefix = prefix;
         reservations = prefix.plus("~reserved/");
+        unseen = prefix.plus("~unseen/");
         tickets = prefix.plus("~waiting/");
     }
 
@@ -68,6 +71,10 @@ final class QueueKeys {
 
     Bytes reservation(KeyValue item) {
         return reservations.plus(name(item));
+    }
+
+    Bytes unseen(KeyValue item) {
+        return unseen.plus(name(item));
     }
 
     Bytes deadLetter(KeyValue item) {
@@ -91,7 +98,8 @@ final class QueueKeys {
                 .then(
                         Op.get(reservations, KEYS.withPrefix()),
                         Op.get(tickets, KEYS.withPrefix()),
-                        Op.get(prefix, first.withRange(reservations)))
+                        Op.get(prefix, first.withRange(reservations)),
+                        Op.get(unseen, KEYS.withPrefix().withLimit(1)))
                 .commit()
                 .thenCompose(result -> {
                     Set<Bytes> reserved = new HashSet<>();
@@ -101,6 +109,7 @@ final class QueueKeys {
                             .map(KeyValue::key)
                             .toList();
                     GetResult items = (GetResult) result.results().get(2);
+                    result.get(3).findFirst().ifPresent(oldest -> dropIfOrphaned(oldest.key(), items));
                     busyCount = reserved.size() + line.size();
                     List<KeyValue> free = without(reserved, items);
                     if (items.more() && free.size() < line.size() + count) {
@@ -117,6 +126,20 @@ final class QueueKeys {
                                     ? read(count)
                                     : CompletableFuture.completedFuture(new Head(oldest, line, revision)));
                 });
+    }
+
+    /**
+     * {@code take} and older releases remove an item without its unseen attempts. After a failure, the next read tries.
+     */
+    private void dropIfOrphaned(Bytes unseenKey, GetResult firstItems) {
+        Bytes item = prefix.plus(unseenKey.from(unseen.length()));
+        if (firstItems.pairs().isEmpty() || firstItems.first().key().compareTo(item) > 0) {
+            var unused = client.kv()
+                    .txn()
+                    .when(Compare.absent(item))
+                    .then(Op.delete(unseenKey))
+                    .commit();
+        }
     }
 
     private List<KeyValue> without(Set<Bytes> reserved, GetResult items) {

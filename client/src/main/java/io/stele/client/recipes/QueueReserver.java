@@ -32,13 +32,6 @@ final class QueueReserver {
     /** Each ticket checks for that less often than its predecessor, by this much. */
     private static final long CHECK_STEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The item is written again with each reservation, so its version counts the attempts. */
-    private static final PutOptions UNCHANGED =
-            PutOptions.DEFAULT.withIgnoreValue().withIgnoreLease();
-
-    /** An item as its reservation has left it. */
-    record Reserved(KeyValue item, Share share) {}
-
     private record Offer(Bytes ticket, Bytes item) {}
 
     private final QueueKeys keys;
@@ -56,12 +49,13 @@ final class QueueReserver {
         idle = new Turns(client.scheduler(), 1);
     }
 
-    CompletableFuture<Reserved> reserve(Attempt attempt, long ttl) {
+    CompletableFuture<ReservedItem> reserve(Attempt attempt, long ttl) {
         return idle.with(turn -> awaitWork(attempt, turn, false).thenCompose(head -> {
             attempt.requireActive();
             Search search = new Search(attempt, head);
             Share share = Claim.start(ClaimRequest.onOwnLease(client, ttl, search, Bytes.EMPTY));
-            return attempt.own(share).thenApply(placed -> new Reserved(search.item, share));
+            return attempt.own(share)
+                    .thenApply(placed -> new ReservedItem(keys, search.item, search.unseenCount, share));
         }));
     }
 
@@ -108,6 +102,7 @@ final class QueueReserver {
         private PutOptions onLease;
         private Bytes ticket;
         private volatile KeyValue item;
+        private volatile long unseenCount;
 
         Search(Attempt attempt, Head first) {
             this.attempt = attempt;
@@ -179,9 +174,8 @@ final class QueueReserver {
             Bytes key = keys.reservation(wanted);
             List<Compare> compares = new ArrayList<>(keys.isFree(wanted));
             compares.addAll(conditions);
-            List<Op> outcome = List.of(Op.get(wanted.key()), Op.get(key));
-            List<Op> reserve = new ArrayList<>(
-                    List.of(leave, Op.put(key, Bytes.EMPTY, onLease), Op.put(wanted.key(), Bytes.EMPTY, UNCHANGED)));
+            List<Op> outcome = List.of(Op.get(keys.unseen(wanted)), Op.get(wanted.key()), Op.get(key));
+            List<Op> reserve = new ArrayList<>(List.of(leave, Op.put(key, Bytes.EMPTY, onLease)));
             reserve.addAll(outcome);
             List<Op> queueUp = List.of(Op.put(ticket, Bytes.EMPTY, onLease));
             return FencedWrite.send(
@@ -195,6 +189,10 @@ final class QueueReserver {
         /** If the reservation is not on this lease, the claim fails, and its revocation fences the earlier copy. */
         private Created onOutcome(TxnResult result, FencedWrite.Copy copy) {
             item = result.get(result.results().size() - 2).first();
+            unseenCount = result.get(result.results().size() - 3)
+                    .findFirst()
+                    .map(KeyValue::version)
+                    .orElse(0L);
             return new Created(item == null ? null : Claim.lastPair(result), copy.isRepeated());
         }
     }

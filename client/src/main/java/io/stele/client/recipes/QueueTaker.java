@@ -9,7 +9,6 @@ import io.stele.client.Op;
 import io.stele.client.TxnResult;
 import io.stele.client.internal.ConflictBackoff;
 import io.stele.client.recipes.QueueKeys.Head;
-import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -143,8 +142,7 @@ final class QueueTaker {
                         .findFirst()
                         .orElse(null))
                 .exceptionallyCompose(failure -> {
-                    if (!Failures.message(failure).startsWith(ApiError.TOO_MANY_OPERATIONS.text())
-                            || Failures.isOutcomeUnknown(failure)) {
+                    if (!Failures.isTooLarge(failure)) {
                         return CompletableFuture.failedFuture(failure);
                     }
                     candidateLimit = candidates.size() / 2;

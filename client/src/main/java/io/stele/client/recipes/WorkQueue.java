@@ -4,16 +4,12 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.GetResult;
-import io.stele.client.KeyValue;
 import io.stele.client.Op;
-import io.stele.client.PutOptions;
 import io.stele.client.TxnResult;
-import io.stele.transport.codec.CompareResult;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A queue for many producers and consumers, ordered by priority and then by age. {@link #take} deletes an item, so it
@@ -25,6 +21,9 @@ import java.util.concurrent.CompletableFuture;
 public final class WorkQueue {
     private static final int PRIORITY_MAX = 99_999;
     private static final Duration DELAY_MAX = Duration.ofDays(365);
+
+    /** Leaves space for the longest key that an item gets later, within the 32,000 bytes that Stele allows. */
+    private static final int NAME_LENGTH_MAX = 31_900;
 
     private final ClientView client;
     private final QueueKeys keys;
@@ -40,45 +39,43 @@ public final class WorkQueue {
 
     /** An item that no other consumer gets until this one releases it or loses its lease. */
     public static final class Reservation implements AutoCloseable {
-        private final KeyValue item;
-        private final Share share;
+        private final ReservedItem reserved;
 
         private final WorkQueue queue;
 
         /** The release that waits for the lease of its delay, or null. */
         private CompletableFuture<Void> delayed;
 
-        private Reservation(WorkQueue queue, KeyValue item, Share share) {
+        private Reservation(WorkQueue queue, ReservedItem reserved) {
             this.queue = queue;
-            this.item = item;
-            this.share = share;
+            this.reserved = reserved;
         }
 
         /**
-         * Returns how often the item has been reserved, starting with 1. A reservation counts even if its consumer died
-         * or gave up before it saw the item. Those of release 0.5.0 do not count.
+         * Returns how often a worker has got the item, starting with 1. That includes workers that died, but not those
+         * of release 0.5.0.
          */
         public long attempts() {
-            return item.version() - 1;
+            return reserved.attempts;
         }
 
         public Bytes item() {
-            return item.value();
+            return reserved.item.value();
         }
 
         /** Returns a transaction condition that holds only while the item is reserved for this consumer. */
         public Compare isStillReserved() {
-            return Compare.modRevision(share.claim.key(), CompareResult.EQUAL, share.claim.revision());
+            return reserved.isStillReserved();
         }
 
         /** Whether the item is believed to be reserved still. See {@link Mutex.Held#isValid}. */
         public boolean isValid() {
-            return share.isValid();
+            return reserved.share.isValid();
         }
 
         /** Completes with the reason if the reservation is lost before it is acknowledged or released. */
         public CompletableFuture<String> lost() {
-            return share.lost.copy();
+            return reserved.share.lost.copy();
         }
 
         /**
@@ -86,19 +83,15 @@ public final class WorkQueue {
          * the item. In an outage this fails, and is retried in the background until the lease expires.
          */
         public CompletableFuture<Boolean> acknowledge() {
-            return remove(List.of());
+            return reserved.acknowledge();
         }
 
-        /** Like {@link #acknowledge}, but moves the item to {@link WorkQueue#deadLetters} in the same step. */
+        /**
+         * Like {@link #acknowledge}, but moves the item to {@link WorkQueue#deadLetters} in the same step. An item that
+         * nearly fills a request is copied first, so a failure can leave it in both queues.
+         */
         public CompletableFuture<Boolean> deadLetter() {
-            return remove(List.of(Op.put(queue.keys.deadLetter(item), item.value())));
-        }
-
-        private CompletableFuture<Boolean> remove(List<Op> further) {
-            List<Op> ops = new ArrayList<>(further);
-            ops.add(Op.delete(share.claim.key()));
-            ops.add(Op.delete(item.key()));
-            return share.release(true, new Settlement(ops, Compare.absent(item.key())));
+            return reserved.deadLetter();
         }
 
         /**
@@ -129,27 +122,15 @@ public final class WorkQueue {
                 delayed = hidden;
             }
             if (hidden == null) {
-                return share.release().thenAccept(wasHeld -> {});
+                return reserved.release().thenAccept(wasHeld -> {});
             }
             queue.client.beforeClose(() -> {}, hidden);
-            var unused = hide(delay.plusSeconds(1).minusNanos(1).toSeconds()).whenComplete((wasHeld, failure) -> {
-                var unusedRelease = share.release();
-                Failures.settle(hidden, null, failure);
-            });
-            return hidden.copy();
-        }
-
-        /** Moves the reservation to a lease that is not renewed. */
-        private CompletableFuture<Boolean> hide(long seconds) {
-            Bytes key = share.claim.key();
-            return FencedWrite.send(queue.client, copy -> copy.lease().grant(seconds))
-                    .thenCompose(timer -> {
-                        Op move = Op.put(key, Bytes.EMPTY, PutOptions.DEFAULT.withLease(timer.leaseId()));
-                        return share.release(
-                                true,
-                                new Settlement(
-                                        List.of(move), Compare.lease(key, CompareResult.EQUAL, timer.leaseId())));
+            var unused = reserved.hide(delay.plusSeconds(1).minusNanos(1).toSeconds())
+                    .whenComplete((wasHeld, failure) -> {
+                        var unusedRelease = reserved.release();
+                        Failures.settle(hidden, null, failure);
                     });
+            return hidden.copy();
         }
 
         /** Like {@link #release()}, without waiting for the result. */
@@ -172,7 +153,7 @@ public final class WorkQueue {
     }
 
     /**
-     * Returns a handle on the same queue that moves an item to {@link #deadLetters} once it has been reserved this many
+     * Returns a handle on the same queue that moves an item to {@link #deadLetters} once workers have got it this many
      * times without an acknowledgement. The limit is not stored, so give it to every consumer.
      */
     public WorkQueue withMaxAttempts(int attempts) {
@@ -195,6 +176,9 @@ public final class WorkQueue {
     public CompletableFuture<Void> put(Bytes item, int priority) {
         if (priority < 0 || priority > PRIORITY_MAX) {
             throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + PRIORITY_MAX);
+        }
+        if (keys.prefix.length() > NAME_LENGTH_MAX) {
+            throw new IllegalArgumentException("a queue's name must be shorter than " + NAME_LENGTH_MAX + " bytes");
         }
         // The revision is at least that of every put that has returned, and so above the one in its key. Concurrent
         // reads can be served in any order, so it is also raised to that of the previous call.
@@ -272,13 +256,22 @@ public final class WorkQueue {
     }
 
     private CompletableFuture<Reservation> reserve(Attempt attempt, long ttl) {
+        AtomicReference<ReservedItem> offered = new AtomicReference<>();
+        // It precedes the plain release that the reserver adds.
+        attempt.onUndo(() -> offered.get() == null
+                ? CompletableFuture.completedFuture(null)
+                : offered.get().withdraw());
         return reserver.reserve(attempt, ttl).thenCompose(reserved -> {
-            Reservation job = new Reservation(this, reserved.item(), reserved.share());
-            return job.attempts() <= attemptsMax
-                    ? CompletableFuture.completedFuture(job)
-                    : job.deadLetter().thenApply(moved -> {
-                        throw new Claim.LostException("the item's last consumer has not released it");
-                    });
+            if (reserved.attempts > attemptsMax) {
+                return reserved.discard().thenApply(moved -> {
+                    throw new Claim.LostException("the item's last consumer has not released it");
+                });
+            }
+            if (!reserved.share.isValid()) {
+                throw new Claim.LostException("the reservation was confirmed too late");
+            }
+            offered.set(reserved);
+            return reserved.count(attempt).thenApply(counted -> new Reservation(this, reserved));
         });
     }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,41 @@ final class FailingItemsTest {
                             .map(CompletableFuture::join)
                             .distinct()
                             .count());
+        }
+    }
+
+    @Test
+    void shouldTakeTheLongestItemThroughEveryStateAndPassALongerOne() throws Exception {
+        try (EmbeddedStele stele = EmbeddedStele.start(1, "--max-request-bytes=8192");
+                SteleClient client = stele.connect()) {
+            WorkQueue queue = new WorkQueue(client, "long").withMaxAttempts(2);
+            Bytes longest = putLongest(queue::put);
+            queue.reserve(TTL).join().release().join();
+            queue.reserve(TTL).join().release().join();
+            WorkQueue.Reservation dead = queue.deadLetters().reserve(TTL).join();
+            assertEquals(1, dead.attempts());
+            assertTrue(dead.deadLetter().join());
+            assertEquals(longest, queue.deadLetters().deadLetters().take().join());
+
+            Bytes key = Bytes.of("long/00000/~0"); // as if it were from before the limit was lowered
+            Bytes tooLong = putLongest(value -> client.kv().put(key, value));
+            queue.put(Bytes.of("next")).join();
+            for (int attempt = 0; attempt < 2; attempt++) {
+                client.blocking()
+                        .delete(queue.reserve(TTL).join().isStillReserved().key());
+            }
+            assertEquals("next", queue.reserve(TTL).join().item().utf8());
+            assertEquals(tooLong, client.blocking().get(key).first().value());
+        }
+    }
+
+    private static Bytes putLongest(Function<Bytes, CompletableFuture<?>> put) {
+        for (int length = 8200; ; length -= 4) {
+            Bytes value = Bytes.of(new byte[length]);
+            if (put.apply(value).handle((stored, refusal) -> refusal == null).join()) {
+                assertTrue(length < 8200, "the server has a higher limit");
+                return value;
+            }
         }
     }
 }

@@ -86,7 +86,7 @@ final class GrpcWire implements SimulatedConnection, Cable {
     }
 
     long latency() {
-        return process.latencyNs + events.random.nextLong(process.latencyNs);
+        return process.latency();
     }
 
     /** One stream. Each of its directions keeps its order. */

@@ -129,6 +129,12 @@ final class PlantedRecipeFaultsTest {
                         "recipes/Failures.java",
                         "if (client.isClosed())",
                         "if (client == null)"),
+                new Fault(
+                        "a call that gives up uses an attempt",
+                        9,
+                        "recipes/ReservedItem.java",
+                        "Op.put(keys.unseen(item), Bytes.EMPTY)",
+                        ""),
                 new Fault("a restore goes unnoticed", 0, "History.java", "onRestore.run();", ""));
     }
 

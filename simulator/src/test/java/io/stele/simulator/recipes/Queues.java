@@ -16,22 +16,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Two work queues. The items of one are reserved: none goes unless it was acknowledged, and none stays reserved. Those
- * of the other are taken: none is delivered twice, and none goes before an item whose put had returned before its own
- * began. In the end, each item of both is delivered, is still there, or its possible loss was reported.
+ * Two work queues. The items of one are reserved: none goes unless it was acknowledged, none stays reserved, and only
+ * attempts that a worker got are counted. Those of the other are taken: none is delivered twice, and none goes before
+ * an item whose put had returned before its own began. In the end, each item of both is delivered, is still there, or
+ * its possible loss was reported.
  */
 final class Queues implements Workload, Store.Observer {
     private static final int ATTEMPTS_MAX = 2;
+    private static final String UNSEEN = "jobs/~unseen/";
     private static final String DEAD = "jobs/~undeliverable/";
 
     private final Events events;
     private final Store store;
     private final Holders holders;
     private final Set<String> acknowledged = new HashSet<>();
+    private final Set<String> lastAttempts = new HashSet<>();
     private final Set<String> taken = new HashSet<>();
     private final Set<String> removed = new HashSet<>();
     private final Map<String, Long> putNs = new HashMap<>();
@@ -40,7 +44,17 @@ final class Queues implements Workload, Store.Observer {
     private final Map<String, WorkQueue> sources = new HashMap<>();
     private final Set<String> stored = new HashSet<>();
 
-    private final Map<String, Integer> reservationCounts = new HashMap<>();
+    /** By item: the attempts that the store has counted, and those that workers have got. */
+    private final Map<String, Integer> attemptCounts = new HashMap<>();
+
+    private final Map<String, Integer> deliveryCounts = new HashMap<>();
+
+    /** The create revision that each reservation's key has had last. */
+    private final Map<String, Long> reservedAt = new HashMap<>();
+
+    /** For each call that reserves, whether it may have been unable to take back an attempt. */
+    private final List<BooleanSupplier> excuses = new ArrayList<>();
+
     private final Map<String, WorkQueue> handles = new HashMap<>();
 
     /** The application of each poll that has not returned an item. */
@@ -66,14 +80,26 @@ final class Queues implements Workload, Store.Observer {
             case 2 ->
                 several(
                         app,
-                        () -> app.impatient(app.persistent(limited(jobs.reserve(app.ttl))))
-                                .thenCompose(job -> work(app, job)));
+                        () -> app.impatient(reserving(app, limited(jobs.reserve(app.ttl))))
+                                .thenCompose(job -> work(app, job, false)));
             case 3 ->
                 App.ifPresent(
-                        app.persistent(app.timed(timeout -> jobs.tryReserve(app.ttl, timeout))), job -> work(app, job));
+                        reserving(app, app.timed(timeout -> jobs.tryReserve(app.ttl, timeout))),
+                        job -> work(app, job, true));
             case 4, 5 -> several(app, () -> put(app, mail));
             default -> several(app, () -> poll(app, mail));
         };
+    }
+
+    /** A timeout is no excuse. The end of the process is, and a cancellation together with a fault. */
+    private <T> CompletableFuture<T> reserving(App app, CompletableFuture<T> call) {
+        long startNs = events.now();
+        excuses.add(() -> !call.isDone()
+                || (call.isCompletedExceptionally()
+                        && (app.process.isDead
+                                || app.client.isClosed()
+                                || app.process.wasDisturbed(events.now(), startNs))));
+        return app.persistent(call);
     }
 
     private CompletableFuture<?> several(App app, Supplier<CompletableFuture<?>> call) {
@@ -109,7 +135,7 @@ final class Queues implements Workload, Store.Observer {
         return CompletableFuture.completedFuture(null);
     }
 
-    private CompletableFuture<Void> work(App app, WorkQueue.Reservation job) {
+    private CompletableFuture<Void> work(App app, WorkQueue.Reservation job, boolean isTimed) {
         var guard = job.isStillReserved();
         Holder holder = new Holder(
                 app.process,
@@ -120,12 +146,21 @@ final class Queues implements Workload, Store.Observer {
                 job::isValid,
                 job.lost());
         String item = job.item().utf8();
+        deliveryCounts.merge(item, 1, Integer::sum);
+        long uncounted = job.attempts() - attemptCounts.getOrDefault(item, 0);
         events.check(
                 job.attempts() <= ATTEMPTS_MAX
                         && (!store.has(holder.key(), holder.revision())
-                                || job.attempts() == reservationCounts.get(item)),
+                                || uncounted == 0
+                                || (uncounted == 1
+                                        && (app.client.isClosed()
+                                                || app.process.wasDisturbed(events.now(), 0)
+                                                || isTimed))),
                 "queue",
                 () -> item + " is in attempt " + job.attempts());
+        if (job.attempts() == ATTEMPTS_MAX) {
+            lastAttempts.add(item);
+        }
         return holders.use(holder).thenCompose(used -> {
             if (events.oneIn(4)) {
                 return job.attempts() < ATTEMPTS_MAX ? job.release() : app.unfenced(job.release());
@@ -146,7 +181,7 @@ final class Queues implements Workload, Store.Observer {
                     .thenAccept(isDone -> events.check(
                             isDone
                                     ? removed.contains(item) && taken.add(item)
-                                    : !removed.contains(item) || reservationCounts.get(item) > job.attempts(),
+                                    : !removed.contains(item) || reservedAt.get(holder.key()) > holder.revision(),
                             "queue",
                             () -> item + " was acknowledged twice, in vain, or without saying so"));
         });
@@ -159,11 +194,17 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public void onPut(Pair pair) {
+        if (pair.key().startsWith(UNSEEN)) {
+            attemptCounts.merge(
+                    store.keys.get(pair.key().replace(UNSEEN, "jobs/")).value(), -1, Integer::sum);
+            return;
+        }
+        reservedAt.put(pair.key(), pair.createRevision());
         if (!mayStay(pair.key()) || pair.key().startsWith(DEAD) || pair.key().equals("data")) {
             return;
         }
         if (!stored.add(pair.value())) {
-            reservationCounts.merge(pair.value(), 1, Integer::sum);
+            attemptCounts.merge(pair.value(), pair.key().startsWith("jobs/") ? 1 : 0, Integer::sum);
             return;
         }
         for (Pair other : store.under(pair.key().substring(0, "jobs/0".length()))) {
@@ -178,6 +219,16 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public void checkEnd(int warningCount) {
+        int unseenCount = attemptCounts.entrySet().stream()
+                .mapToInt(counted -> Math.max(0, counted.getValue() - deliveryCounts.getOrDefault(counted.getKey(), 0)))
+                .sum();
+        events.check(
+                unseenCount
+                        <= excuses.stream()
+                                .filter(BooleanSupplier::getAsBoolean)
+                                .count(),
+                "attempts",
+                () -> attemptCounts + " were counted, but workers got " + deliveryCounts);
         Set<String> missing = new TreeSet<>(stored);
         missing.removeAll(taken);
         missing.removeAll(acknowledged);
@@ -189,12 +240,13 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public void onDelete(Pair pair, boolean isByOperator) {
-        if (!mayStay(pair.key()) || !removed.add(pair.value())) {
+        if (!mayStay(pair.key()) || pair.key().startsWith(UNSEEN) || !removed.add(pair.value())) {
             return;
         }
         if (pair.key().startsWith("jobs/")) {
-            boolean isDead = reservationCounts.get(pair.value()) >= ATTEMPTS_MAX
-                    && store.keys.containsKey(pair.key().replace("jobs/", DEAD));
+            boolean isDead =
+                    (attemptCounts.getOrDefault(pair.value(), 0) >= ATTEMPTS_MAX || lastAttempts.contains(pair.value()))
+                            && store.keys.containsKey(pair.key().replace("jobs/", DEAD));
             events.check(isDead || acknowledged.contains(pair.value()), "queue", () -> pair + " went unacknowledged");
             return;
         }
@@ -214,7 +266,9 @@ final class Queues implements Workload, Store.Observer {
 
     @Override
     public boolean mayStay(String key) {
-        return !key.contains("~reserved") && !key.contains("~waiting");
+        return key.startsWith(UNSEEN)
+                ? store.keys.containsKey(key.replace(UNSEEN, "jobs/"))
+                : !key.contains("~reserved") && !key.contains("~waiting");
     }
 
     @Override

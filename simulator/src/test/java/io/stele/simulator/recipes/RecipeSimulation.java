@@ -23,8 +23,8 @@ import java.util.logging.Logger;
 
 /**
  * One seed picks a {@link Workload}, two or three applications, and their faults. Requests and replies are delayed,
- * dropped and reordered across connections. Processes are paused, cut off, closed and killed. The operator deletes
- * keys, revokes leases and compacts, and the cluster fails over or is restored.
+ * dropped and reordered across connections. Processes have slow spells, and are paused, cut off, closed and killed. The
+ * operator deletes keys, revokes leases and compacts, and the cluster fails over or is restored.
  *
  * <p>Then the faults end. Every call must return, and with the sessions still open no key, lease or watch may be left
  * over. After the clients have closed, no thread may be.
@@ -97,6 +97,9 @@ public final class RecipeSimulation implements LongUnaryOperator {
             for (int i = events.random.nextInt(5); i > 0; i--) {
                 events.after(events.random.nextLong(FAULTS_NS), this::injectFault);
             }
+            if (events.oneIn(3)) {
+                events.after(events.duration(FAULTS_NS), this::beginSlowSpell);
+            }
             while (events.now() < FAULTS_NS) {
                 events.runUntil(() -> false, events.random.nextLong(SECOND));
                 blocked = pick(apps);
@@ -157,6 +160,13 @@ public final class RecipeSimulation implements LongUnaryOperator {
                     }
                 }
             }
+        }
+
+        private void beginSlowSpell() {
+            long oneWayNs = events.random.nextLong(20 * MS, 200 * MS);
+            long durationNs = events.random.nextLong(5 * SECOND);
+            events.log(() -> "a slow spell of " + durationNs / MS + " ms begins");
+            (events.oneIn(2) ? apps : List.of(pick(apps))).forEach(app -> app.process.slowDown(oneWayNs, durationNs));
         }
 
         private void replace(App app) {

@@ -57,6 +57,8 @@ final class SimProcess implements Scheduler {
     private final List<Loop> loops = new ArrayList<>();
     private final TreeMap<Long, Long> faultsNs = new TreeMap<>();
     private long cutOffNs;
+    private long slowUntilNs;
+    private long slowLatencyNs;
     private int timerCount;
     private boolean isEnteringClose;
 
@@ -137,6 +139,19 @@ final class SimProcess implements Scheduler {
     void pause(long durationNs) {
         pausedNs = Math.max(pausedNs, events.now() + durationNs);
         disturbUntil(pausedNs);
+    }
+
+    /** Every message takes between once and twice this long for a while, and none is lost. */
+    void slowDown(long oneWayNs, long durationNs) {
+        slowLatencyNs = oneWayNs;
+        slowUntilNs = events.now() + durationNs;
+        disturbUntil(slowUntilNs + 2 * oneWayNs);
+    }
+
+    /** Draws the time that a message takes. */
+    long latency() {
+        long leastNs = events.now() < slowUntilNs ? slowLatencyNs : latencyNs;
+        return leastNs + events.random.nextLong(leastNs);
     }
 
     void cutOff(long durationNs) {

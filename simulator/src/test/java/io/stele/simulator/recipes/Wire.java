@@ -45,7 +45,7 @@ final class Wire implements Network.Link, Cable {
     }
 
     private long latency() {
-        return process.latencyNs + events.random.nextLong(process.latencyNs);
+        return process.latency();
     }
 
     private void accept() {

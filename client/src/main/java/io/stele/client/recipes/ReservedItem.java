@@ -1,0 +1,137 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Bytes;
+import io.stele.client.ClientView;
+import io.stele.client.Compare;
+import io.stele.client.Compare.Relation;
+import io.stele.client.KeyValue;
+import io.stele.client.Op;
+import io.stele.client.PutOptions;
+import io.stele.client.TxnResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An item from its reservation on, and the count of its attempts.
+ *
+ * <p>The reservation counts nothing, because its reply may come too late for the caller. A second write then raises the
+ * item's version, so that a worker that dies at once has used an attempt. Once that write is sent, the caller gets the
+ * item even without a reply. If it has cancelled the call meanwhile, the release raises the version of another key,
+ * which is subtracted.
+ */
+final class ReservedItem {
+    private static final PutOptions UNCHANGED =
+            PutOptions.DEFAULT.withIgnoreValue().withIgnoreLease();
+
+    /** How long an item is hidden after it could not be moved to the dead letters. */
+    private static final long SET_ASIDE_SECONDS = 60;
+
+    private static final System.Logger LOG = System.getLogger(WorkQueue.class.getName());
+
+    /** As the reservation has found it. */
+    final KeyValue item;
+
+    final Share share;
+
+    /** Includes this one. */
+    final long attempts;
+
+    private final QueueKeys keys;
+    private final ClientView client;
+    private volatile boolean isCounted;
+
+    ReservedItem(QueueKeys keys, KeyValue item, long unseenCount, Share share) {
+        this.keys = keys;
+        this.item = item;
+        this.share = share;
+        client = keys.client;
+        attempts = Math.max(1, item.version() - unseenCount);
+    }
+
+    Compare isStillReserved() {
+        return Compare.modRevision(share.claim.key(), Relation.EQUAL, share.claim.revision());
+    }
+
+    /** Completes when the item is to be handed to the caller. If the write has failed, the release repeats it. */
+    CompletableFuture<?> count(Attempt attempt) {
+        attempt.requireActive();
+        CompletableFuture<Boolean> answered = FencedWrite.commit(client, counting())
+                .handle((result, failure) -> {
+                    isCounted = failure == null;
+                    return isCounted;
+                });
+        return CompletableFuture.anyOf(answered, attempt.lastChance);
+    }
+
+    /** Takes effect at most once, and not after the reservation. */
+    private Op.Txn counting() {
+        return new Op.Txn(
+                List.of(isStillReserved(), Compare.unchanged(item)),
+                List.of(Op.put(item.key(), Bytes.EMPTY, UNCHANGED)),
+                List.of());
+    }
+
+    /** Returns an item that no worker has seen. */
+    CompletableFuture<Boolean> withdraw() {
+        Op discount = Op.txn(
+                List.of(Compare.modRevision(item.key(), Relation.GREATER, item.modRevision())),
+                List.of(Op.put(keys.unseen(item), Bytes.EMPTY)),
+                List.of());
+        return share.release(true, new Settlement(List.of(discount, Op.delete(share.claim.key())), null));
+    }
+
+    CompletableFuture<Boolean> release() {
+        return isCounted ? share.release() : leave(Op.delete(share.claim.key()), null);
+    }
+
+    /** Moves the reservation to a lease that is not renewed. */
+    CompletableFuture<Boolean> hide(long seconds) {
+        return hiding(seconds)
+                .thenCompose(move -> leave(
+                        move,
+                        Compare.lease(move.key(), Relation.EQUAL, move.options().lease())));
+    }
+
+    private CompletableFuture<Op.Put> hiding(long seconds) {
+        return FencedWrite.send(client, copy -> copy.lease().grant(seconds))
+                .thenApply(timer ->
+                        new Op.Put(share.claim.key(), Bytes.EMPTY, PutOptions.DEFAULT.withLease(timer.leaseId())));
+    }
+
+    private CompletableFuture<Boolean> leave(Op last, Compare evidence) {
+        return share.release(true, new Settlement(isCounted ? List.of(last) : List.of(counting(), last), evidence));
+    }
+
+    CompletableFuture<Boolean> acknowledge() {
+        return remove(null);
+    }
+
+    CompletableFuture<Boolean> deadLetter() {
+        return remove(new Op.Put(keys.deadLetter(item), item.value(), PutOptions.DEFAULT));
+    }
+
+    private CompletableFuture<Boolean> remove(Op.Put copy) {
+        List<Op> ops = List.of(Op.delete(share.claim.key()), Op.delete(item.key()), Op.delete(keys.unseen(item)));
+        return share.release(true, new Settlement(ops, Compare.absent(item.key()), copy));
+    }
+
+    /** Gets an item without further attempts out of the way, even if the cluster refuses it as a dead letter. */
+    CompletableFuture<Boolean> discard() {
+        return deadLetter().exceptionallyCompose(failure -> {
+            if (Failures.isUnavailable(failure) || client.isClosed()) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot move the queue item {0} to the dead letters; hiding it for {1} s: {2}",
+                    item.key(),
+                    SET_ASIDE_SECONDS,
+                    Failures.message(failure));
+            Compare isOwnOrGone = Compare.modRevision(share.claim.key(), Relation.LESS, share.claim.revision() + 1);
+            return hiding(SET_ASIDE_SECONDS)
+                    .thenCompose(move ->
+                            client.kv().txn().when(isOwnOrGone).then(move).commit())
+                    .thenApply(TxnResult::succeeded);
+        });
+    }
+}
