@@ -1,8 +1,10 @@
 package io.stele.client;
 
 import io.stele.transport.view.BytesView;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongPredicate;
@@ -15,6 +17,7 @@ public final class WriteTracker implements AutoCloseable {
     /** Keys share this many revisions by their hash, which bounds the memory. */
     private static final int STRIPE_COUNT = 256;
 
+    private final SteleClient owner;
     private final WriteTrackers trackers;
     private final byte[] prefix;
     private final int namespaceLength;
@@ -25,7 +28,8 @@ public final class WriteTracker implements AutoCloseable {
 
     private WriteTracker(ClientView client, Bytes relative, LongPredicate mayHaveLease) {
         this.mayHaveLease = mayHaveLease;
-        trackers = client.lease().owner().writeTrackers;
+        owner = client.lease().owner();
+        trackers = owner.writeTrackers;
         byte[] first = client.kv().storedKey(relative.plus(Bytes.ZERO)).array(); // a key must not be empty
         prefix = Arrays.copyOf(first, first.length - 1);
         namespaceLength = prefix.length - relative.length();
@@ -59,6 +63,17 @@ public final class WriteTracker implements AutoCloseable {
     /** Whether the calling thread may wait for a revision. The client's network threads may not. */
     public boolean mayWait() {
         return !trackers.inNetworkThread();
+    }
+
+    /**
+     * Blocks until the copy has caught up or failed, for at most this long. Unlike a plain wait, it lets the client's
+     * later callbacks overtake a calling one. An interrupt stays set.
+     */
+    public void await(CompletableFuture<?> caughtUp, Duration timeout) {
+        CompletableFuture<Void> over = owner.newCompoundFuture();
+        var unused = caughtUp.whenComplete((done, failure) -> over.complete(null));
+        owner.scheduler().unlessDone(over, timeout.toNanos(), () -> over.complete(null));
+        owner.scheduler().awaitUninterruptibly(over);
     }
 
     @Override

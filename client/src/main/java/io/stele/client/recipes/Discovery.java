@@ -12,11 +12,14 @@ import java.util.function.Consumer;
  * outage it keeps the last known instances and reports {@link #isStale}.
  */
 public final class Discovery implements AutoCloseable {
+    private record Listing(PairTree source, SortedMap<String, Bytes> instances) {}
+
     private final int prefixLength;
     private final Consumer<SortedMap<String, Bytes>> listener;
     private final Notifications notifications;
     private final PrefixCache cache;
     private SortedMap<String, Bytes> reported = Collections.emptySortedMap();
+    private volatile Listing listing = new Listing(PairTree.EMPTY, Collections.emptySortedMap());
     private boolean isReportDue;
     private boolean isClosed;
 
@@ -42,14 +45,24 @@ public final class Discovery implements AutoCloseable {
 
     /** Returns the value of each instance, by name. Instances of a service that is nested in this one are left out. */
     public SortedMap<String, Bytes> instances() {
+        return instancesOf(cache.withOwnWrites());
+    }
+
+    private SortedMap<String, Bytes> instancesOf(CacheContents.Version version) {
+        Listing last = listing;
+        if (last.source.equals(version.tree())) {
+            return last.instances;
+        }
         SortedMap<String, Bytes> instances = new TreeMap<>();
-        cache.snapshot().pairs().forEach((key, pair) -> {
+        version.snapshot().pairs().forEach((key, pair) -> {
             String name = key.from(prefixLength).utf8();
             if (!name.contains("/")) {
                 instances.put(name, pair.value());
             }
         });
-        return Collections.unmodifiableSortedMap(instances);
+        Listing next = new Listing(version.tree(), Collections.unmodifiableSortedMap(instances));
+        listing = next;
+        return next.instances;
     }
 
     /** See {@link PrefixCache#isStale}. */
@@ -74,7 +87,7 @@ public final class Discovery implements AutoCloseable {
         SortedMap<String, Bytes> current;
         synchronized (this) {
             isReportDue = false;
-            current = isClosed || cache.isClosed() ? reported : instances();
+            current = isClosed || cache.isClosed() ? reported : instancesOf(cache.shown());
             if (current.equals(reported)) {
                 return;
             }

@@ -2,6 +2,7 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
+import io.stele.client.Codec;
 import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.Header;
@@ -14,56 +15,65 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import io.stele.client.WriteTracker;
 import io.stele.client.internal.GuardedFuture;
+import io.stele.client.recipes.CacheContents.Version;
 import io.stele.transport.codec.ErrorCode;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A local copy of all keys with a prefix, or of those that match a label selector. It lists them, follows them with a
  * watch, and lists them again if the revisions it needs were compacted or the cluster was restored.
  *
- * <p>Reads are local and always show the store as it was at one revision, which decreases only after a restore. They
- * lag behind the store, without limit while {@link #isStale}; use {@link #awaitRevision} to read your own write.
+ * <p>Reads take no lock, copy nothing, and always show the store as it was at one revision, which decreases only after
+ * a restore. They lag behind other clients' writes, without limit while {@link #isStale}.
+ *
+ * <p>They show the writes of the cache's own client that have succeeded. A read that comes before the event of such a
+ * write waits for it. If the cache cannot get the write within the request timeout, or within a second while it is
+ * stale, reads go on without it, and the cache is stale until it has it. {@link #peek} never waits, and nor does a read
+ * on one of the client's network threads.
  */
 public final class PrefixCache implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PROGRESS_MIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long COMPARE_AFTER_NS = 4 * PROGRESS_MIN_NS;
+    private static final long DENIED_RETRY_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+    private static final long STALE_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long the watch gets to reach an awaited revision before the cache reads the store. */
+    private static final Duration WATCH_WAIT = Duration.ofMillis(20);
+
     private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
 
     /** The cached keys as they were at one revision. Immutable. */
     public record Snapshot(long revision, NavigableMap<Bytes, KeyValue> pairs) {}
 
-    private record Waiter(long revision, long restoreCount, CompletableFuture<Void> reached) {}
+    /** A blocked reader's future has none of the application's stages, so any thread may complete it. */
+    private record Waiter(long revision, long restoreCount, CompletableFuture<Void> reached, boolean isReader) {}
 
     private final ClientView client;
     private final Bytes prefix;
     private final Consumer<WatchEvent> listener;
-    private final GetOptions listOptions;
+    private final PrefixReads reads;
     private final WatchOptions options;
     private final CompletableFuture<PrefixCache> opened = new CompletableFuture<>();
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
-    private TreeMap<Bytes, KeyValue> pairs = new TreeMap<>();
-    private long revision;
+    private final CacheContents contents;
+    private volatile WriteTracker writes;
 
-    /** Keys that were created and deleted again before {@link #revision}, while their late events are reported. */
-    private final TreeMap<Bytes, KeyValue> shortLived = new TreeMap<>();
+    /** The client's restore count when {@link #writes} was opened. */
+    private long writesRestoreCount;
 
-    /** A copy of the pairs, made on demand; null after a change. */
-    private NavigableMap<Bytes, KeyValue> frozen;
-
-    /** The client's restore count when the pairs were listed. */
-    private long restoreCount;
+    /** Reads have stopped waiting for the own writes up to this revision. */
+    private volatile long missedRevision;
 
     /** The thread that reports a listing. The watch starts after it. */
     private volatile Thread lister;
@@ -73,27 +83,30 @@ public final class PrefixCache implements AutoCloseable {
     private Updates updates;
     private boolean isFailing;
 
-    /** False while the keys are listed again, because the listing may be older than a comparison with the store. */
-    private boolean isFollowing;
+    private long deniedPauseNs;
 
     private boolean isPolling;
-    private boolean isComparing;
+    private boolean isReading;
     private volatile boolean isClosed;
 
     private PrefixCache(
-            ClientView client, String prefix, Consumer<WatchEvent> listener, GetOptions list, WatchOptions options) {
+            ClientView client, String prefix, Consumer<WatchEvent> listener, String selector, WatchOptions options) {
         this.client = client;
         this.prefix = Bytes.of(prefix);
         this.listener = listener;
         staleness = new Staleness(client.scheduler(), "the cache of prefix " + prefix);
-        listOptions = list.withPrefix();
+        GetOptions all = GetOptions.DEFAULT.withPrefix();
+        reads = new PrefixReads(
+                client, this.prefix, selector == null ? all : all.withSelector(selector), selector != null);
+        writesRestoreCount = client.restoreCount();
+        contents = new CacheContents(writesRestoreCount);
+        writes = WriteTracker.open(client, this.prefix, this::mayHaveLease);
         this.options = options.withPrefix().withProgressNotify();
     }
 
     /** Completes when the keys are loaded, or fails if they cannot be listed. */
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix) {
-        return new PrefixCache(
-                        client, prefix, event -> {}, GetOptions.DEFAULT, WatchOptions.DEFAULT.withNonBlockingListener())
+        return new PrefixCache(client, prefix, event -> {}, null, WatchOptions.DEFAULT.withNonBlockingListener())
                 .open();
     }
 
@@ -102,7 +115,7 @@ public final class PrefixCache implements AutoCloseable {
      * them. After a compaction only the net differences are reported. The cache waits for the listener.
      */
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix, Consumer<WatchEvent> listener) {
-        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT, WatchOptions.DEFAULT).open();
+        return new PrefixCache(client, prefix, listener, null, WatchOptions.DEFAULT).open();
     }
 
     /**
@@ -111,14 +124,14 @@ public final class PrefixCache implements AutoCloseable {
      */
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix, String selector) {
         WatchOptions options = WatchOptions.DEFAULT.withSelector(selector).withNonBlockingListener();
-        return new PrefixCache(client, prefix, event -> {}, GetOptions.DEFAULT.withSelector(selector), options).open();
+        return new PrefixCache(client, prefix, event -> {}, selector, options).open();
     }
 
     /** Also reports changes. A key that stopped matching while a compaction overtook the cache is reported deleted. */
     public static CompletableFuture<PrefixCache> open(
             ClientView client, String prefix, String selector, Consumer<WatchEvent> listener) {
         WatchOptions options = WatchOptions.DEFAULT.withSelector(selector);
-        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT.withSelector(selector), options).open();
+        return new PrefixCache(client, prefix, listener, selector, options).open();
     }
 
     /**
@@ -126,7 +139,7 @@ public final class PrefixCache implements AutoCloseable {
      * 0, and {@link #isStale}. The listener is called as for {@link #open(ClientView, String, Consumer)}.
      */
     public static PrefixCache start(ClientView client, String prefix, Consumer<WatchEvent> listener) {
-        PrefixCache cache = new PrefixCache(client, prefix, listener, GetOptions.DEFAULT, WatchOptions.DEFAULT);
+        PrefixCache cache = new PrefixCache(client, prefix, listener, null, WatchOptions.DEFAULT);
         client.scheduler().execute(cache::reload);
         return cache;
     }
@@ -135,8 +148,8 @@ public final class PrefixCache implements AutoCloseable {
      * Whether the cache is known not to follow the store: its member is unreachable or has no leader, or it is catching
      * up after that, a compaction or a restore. A member that falls silent is noticed within eight seconds.
      */
-    public synchronized boolean isStale() {
-        return staleness.isStale() || restoreCount != client.restoreCount() || isClosed();
+    public boolean isStale() {
+        return staleness.isStale() || isRestored() || isClosed();
     }
 
     /** Calls the listener with the current value of {@link #isStale}, and then with each change, in order. */
@@ -149,27 +162,99 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /** Returns the pair with this full key, if it exists. */
-    public synchronized Optional<KeyValue> get(Bytes key) {
-        requireOpen();
-        return Optional.ofNullable(pairs.get(key));
+    public Optional<KeyValue> get(Bytes key) {
+        CachedPair pair = find(key);
+        return pair == null ? Optional.empty() : pair.found;
     }
 
     public Optional<KeyValue> get(String key) {
         return get(Bytes.of(key));
     }
 
-    /** Returns all pairs. The first call after a change copies the map. */
-    public synchronized Snapshot snapshot() {
-        requireOpen();
-        if (frozen == null) {
-            frozen = Collections.unmodifiableNavigableMap(new TreeMap<>(pairs));
-        }
-        return new Snapshot(revision, frozen);
+    /** Returns all pairs. */
+    public Snapshot snapshot() {
+        return withOwnWrites().snapshot();
     }
 
-    /** Returns the revision that reads currently show. */
-    public synchronized long revision() {
-        return revision;
+    /** Like {@link #snapshot}, but never waits, and so may lack the client's latest writes. For event loops. */
+    public Snapshot peek() {
+        return shown().snapshot();
+    }
+
+    /**
+     * Returns a view that holds decoded values. Keep it: a pair holds only the object of the view that read it last.
+     */
+    public <T> DecodedCache<T> decoded(Codec<T> codec) {
+        return decodedBy(client.kv().typed(codec)::decode);
+    }
+
+    /** Like {@link #decoded}, for a decoder that needs the whole pair. It must not return null. */
+    public <T> DecodedCache<T> decodedBy(Function<KeyValue, T> decoder) {
+        return new DecodedCache<>(this, decoder);
+    }
+
+    /** Returns the revision that {@link #peek} currently shows. */
+    public long revision() {
+        return contents.shown().revision();
+    }
+
+    Version shown() {
+        requireOpen();
+        return contents.shown();
+    }
+
+    Version withOwnWrites() {
+        return reach(writes.revision());
+    }
+
+    /** Returns null if the key is absent. */
+    CachedPair find(Bytes key) {
+        return (writes.revision() > revision() ? reach(writes.revision(key)) : shown())
+                .tree()
+                .find(key);
+    }
+
+    private boolean isRestored() {
+        return contents.shown().restoreCount() != client.restoreCount();
+    }
+
+    private boolean mayHaveLease(long leaseId) {
+        WriteTracker own = writes; // null during the constructor
+        return own != null && (own.revision() > revision() || contents.mayShowLease(leaseId));
+    }
+
+    private Version reach(long written) {
+        if (lacks(written) && writes.mayWait()) {
+            awaitWrite(written);
+        }
+        return shown();
+    }
+
+    private boolean lacks(long written) {
+        return written > revision() && written > missedRevision && written <= writes.revision() && !isRestored();
+    }
+
+    /** A listener may hold the watch up, and may be the caller, so the store is the second source. */
+    private void awaitWrite(long written) {
+        long startNs = client.scheduler().nanoTime();
+        CompletableFuture<Void> reached = waitFor(written, true);
+        if (!inUpdatingThread()) {
+            writes.await(reached, WATCH_WAIT);
+        }
+        while (!reached.isDone()
+                && lacks(written)
+                && client.scheduler().nanoTime() - startNs
+                        < (isStale() ? STALE_WAIT_NS : client.requestTimeout().toNanos())) {
+            readStore(reads::update);
+            writes.await(reached, WATCH_WAIT);
+        }
+        synchronized (this) {
+            if (lacks(written)) {
+                missedRevision = writes.revision();
+                staleness.lacksOwnWrite(true);
+                var unused = waitFor(missedRevision, true); // keeps the cache asking for progress
+            }
+        }
     }
 
     /**
@@ -177,15 +262,22 @@ public final class PrefixCache implements AutoCloseable {
      * is restored first. A listener that the cache waits for cannot block on the result: {@code join} and {@code get}
      * throw {@link IllegalStateException} there.
      */
-    public synchronized CompletableFuture<Void> awaitRevision(long wanted) {
+    public CompletableFuture<Void> awaitRevision(long wanted) {
+        return waitFor(wanted, false);
+    }
+
+    private synchronized CompletableFuture<Void> waitFor(long wanted, boolean isReader) {
         requireOpen();
         long count = client.restoreCount();
-        if (revision >= wanted && count == restoreCount) {
+        if (revision() >= wanted && count == contents.shown().restoreCount()) {
             return CompletableFuture.completedFuture(null);
         }
-        Waiter waiter = new Waiter(wanted, count, new GuardedFuture<>(this::inUpdatingThread));
+        Waiter waiter = new Waiter(wanted, count, new GuardedFuture<>(this::inUpdatingThread), isReader);
         waiters.add(waiter);
         var unused = waiter.reached.whenComplete((done, failure) -> waiters.remove(waiter));
+        if (isReader && watch != null && !watch.mayUnderstateProgress()) {
+            watch.requestProgress(); // the write may have changed no cached key
+        }
         if (!isPolling) {
             isPolling = true;
             pollProgress(PROGRESS_MIN_NS);
@@ -209,9 +301,8 @@ public final class PrefixCache implements AutoCloseable {
                 if (isPolling) {
                     if (watch != null) {
                         watch.requestProgress();
-                        if (delayNs >= COMPARE_AFTER_NS && watch.mayUnderstateProgress() && !isComparing) {
-                            isComparing = true;
-                            client.scheduler().execute(this::compareWithStore);
+                        if (delayNs >= WATCH_WAIT.toNanos() && watch.mayUnderstateProgress()) {
+                            client.scheduler().execute(() -> readStore(reads::confirm));
                         }
                     }
                     pollProgress(Math.min(RETRY_NS, 2 * delayNs));
@@ -220,31 +311,32 @@ public final class PrefixCache implements AutoCloseable {
         });
     }
 
-    /** If the store has as many keys as the cache and none is newer, the cache already shows the store's revision. */
-    private void compareWithStore() {
-        long count = client.restoreCount();
-        long shown = revision();
-        GetOptions newer =
-                listOptions.withModRevisions(shown + 1, 0).withKeysOnly().withLimit(1);
-        var unused = client.kv().get(prefix, newer).whenComplete((found, failure) -> {
-            synchronized (this) {
-                isComparing = false; // after a failure, the next poll compares again
-                boolean isUnmoved = revision == shown && restoreCount == count && count == client.restoreCount();
-                if (failure == null
-                        && isUnmoved
-                        && isFollowing
-                        && found.pairs().isEmpty()
-                        && found.count() == pairs.size()) {
-                    advance(found.header().revision());
-                }
+    /** Runs one read at a time. After a failure, whatever still waits asks again. */
+    private void readStore(Function<Version, CompletableFuture<Version>> read) {
+        synchronized (this) {
+            if (isReading || revision() == 0) {
+                return;
             }
-        });
+            isReading = true;
+        }
+        var unused = CompletableFuture.completedFuture(contents.shown())
+                .thenCompose(read)
+                .whenComplete((version, failure) -> {
+                    synchronized (this) {
+                        isReading = false;
+                        if (failure == null && version.restoreCount() == client.restoreCount()) {
+                            contents.show(version);
+                            onAdvanced();
+                        }
+                    }
+                });
     }
 
     /** Stops following the store, as closing the client does. Later reads throw {@link IllegalStateException}. */
     @Override
     public synchronized void close() {
         isClosed = true;
+        writes.close();
         staleness.begin();
         if (watch != null) {
             watch.close();
@@ -270,6 +362,7 @@ public final class PrefixCache implements AutoCloseable {
     private CompletableFuture<PrefixCache> open() {
         var unused = load().whenComplete((done, failure) -> {
             if (failure != null) {
+                writes.close();
                 opened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : failure);
             } else if (!opened.complete(this)) {
                 close();
@@ -280,8 +373,8 @@ public final class PrefixCache implements AutoCloseable {
 
     private CompletableFuture<Void> load() {
         long count = client.restoreCount();
-        return client.kv()
-                .get(prefix, listOptions)
+        trackWrites(count);
+        return reads.list()
                 .thenComposeAsync(
                         listed -> {
                             if (count != client.restoreCount()) { // the listing may be from either side of the restore
@@ -296,6 +389,16 @@ public final class PrefixCache implements AutoCloseable {
                             return follow() ? CompletableFuture.completedFuture(null) : load();
                         },
                         client.scheduler());
+    }
+
+    /** The revisions of writes before a restore mean nothing after it. */
+    private synchronized void trackWrites(long restoreCount) {
+        if (restoreCount != writesRestoreCount && !isClosed) {
+            writes.close();
+            writes = WriteTracker.open(client, prefix, this::mayHaveLease);
+            writesRestoreCount = restoreCount;
+            missedRevision = 0;
+        }
     }
 
     private void reload() {
@@ -323,8 +426,22 @@ public final class PrefixCache implements AutoCloseable {
         }
         if (cause instanceof SteleException e && e.code() == ErrorCode.PERMISSION_DENIED) {
             failWaiters(cause);
+            deniedPauseNs = Math.min(DENIED_RETRY_NS_MAX, 2 * deniedPauseNs + RETRY_NS);
+        } else {
+            deniedPauseNs = 0;
         }
-        client.scheduler().after(RETRY_NS, this::reload);
+        reloadAfter(deniedPauseNs);
+    }
+
+    /** A denial usually lasts, and is audited. So its pause grows, but a waiter cuts it short. */
+    private void reloadAfter(long pauseNs) {
+        client.scheduler().after(RETRY_NS, () -> {
+            if (pauseNs > RETRY_NS && waiters.isEmpty() && !isClosed()) {
+                reloadAfter(pauseNs - RETRY_NS);
+            } else {
+                reload();
+            }
+        });
     }
 
     /** Returns false if the cluster was restored since the listing. */
@@ -333,13 +450,13 @@ public final class PrefixCache implements AutoCloseable {
             return true;
         }
         updates = new Updates();
-        watch = client.watch(prefix, options.withStartRevision(revision + 1), updates);
-        if (restoreCount != client.restoreCount()) {
+        watch = client.watch(prefix, options.withStartRevision(contents.followedRevision() + 1), updates);
+        if (isRestored()) {
             updates = null;
             watch.close();
             return false;
         }
-        isFollowing = true;
+
         if (!isFailing) { // otherwise the watch may be refused again
             staleness.end();
         }
@@ -364,42 +481,21 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private synchronized List<WatchEvent> replace(GetResult listed, long count) {
-        restoreCount = count;
-        List<WatchEvent> changes = new ArrayList<>();
-        TreeMap<Bytes, KeyValue> old = pairs;
-        pairs = new TreeMap<>();
-        for (KeyValue pair : listed.pairs()) {
-            pairs.put(pair.key(), pair);
-            KeyValue previous = old.remove(pair.key());
-            if (!pair.equals(previous)) {
-                changes.add(new WatchEvent(false, pair, previous));
-            }
-        }
-        long listedAt = listed.header().revision();
-        old.forEach((key, previous) ->
-                changes.add(new WatchEvent(true, new KeyValue(key, Bytes.EMPTY, 0, listedAt, 0, 0), previous)));
-        frozen = null;
-        shortLived.clear();
-        revision = listedAt; // lower after a restore
-        advance(listedAt);
+        List<WatchEvent> changes = contents.replace(listed, count);
+        onAdvanced();
         return changes;
     }
 
-    private synchronized List<WatchEvent> apply(WatchEvents batch) {
-        List<WatchEvent> changes = new ArrayList<>();
-        for (WatchEvent event : batch.events()) {
-            KeyValue pair = event.pair();
-            TreeMap<Bytes, KeyValue> changed = pair.modRevision() > revision ? pairs : shortLived;
-            KeyValue previous = event.isDelete() ? changed.remove(pair.key()) : changed.put(pair.key(), pair);
-            changes.add(new WatchEvent(event.isDelete(), pair, previous));
-        }
-        frozen = null;
-        advance(batch.header().revision());
+    private synchronized List<WatchEvent> apply(List<WatchEvent> events, Header upTo) {
+        List<WatchEvent> changes = contents.apply(events, upTo.revision());
+        onAdvanced();
         return changes;
     }
 
-    private synchronized void advance(long reached) {
-        revision = Math.max(revision, reached);
+    private void onAdvanced() {
+        long reached = revision();
+        long restoreCount = contents.shown().restoreCount();
+        staleness.lacksOwnWrite(reached < missedRevision);
         for (Waiter waiter : List.copyOf(waiters)) {
             if (waiter.restoreCount < restoreCount && waiters.remove(waiter)) {
                 client.scheduler()
@@ -411,7 +507,11 @@ public final class PrefixCache implements AutoCloseable {
                                         "the cluster was restored before the cache reached revision "
                                                 + waiter.revision));
             } else if (waiter.restoreCount == restoreCount && waiter.revision <= reached && waiters.remove(waiter)) {
-                client.scheduler().complete(waiter.reached, null);
+                if (waiter.isReader) {
+                    waiter.reached.complete(null);
+                } else {
+                    client.scheduler().complete(waiter.reached, null);
+                }
             }
         }
     }
@@ -441,6 +541,7 @@ public final class PrefixCache implements AutoCloseable {
             synchronized (PrefixCache.this) {
                 if (isFailing && isCurrent()) {
                     isFailing = false;
+                    deniedPauseNs = 0;
                     onDisconnected();
                     onReconnected();
                 }
@@ -463,14 +564,14 @@ public final class PrefixCache implements AutoCloseable {
         @Override
         public void onEvents(WatchEvents events) {
             if (isCurrent()) {
-                report(apply(events));
+                report(apply(events.events(), events.header()));
             }
         }
 
         @Override
         public void onProgress(Header upTo) {
             if (isCurrent()) {
-                advance(upTo.revision());
+                report(apply(List.of(), upTo));
             }
         }
 
@@ -479,9 +580,7 @@ public final class PrefixCache implements AutoCloseable {
             if (!isCurrent()) {
                 return;
             }
-            synchronized (PrefixCache.this) {
-                isFollowing = false;
-            }
+
             staleness.begin();
             switch (end.cause()) {
                 case COMPACTED -> client.scheduler().execute(PrefixCache.this::reload);

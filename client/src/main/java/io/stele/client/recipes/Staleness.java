@@ -10,14 +10,16 @@ import java.util.function.Consumer;
 final class Staleness {
     private final Notifications notifications;
     private final List<Consumer<Boolean>> listeners = new ArrayList<>();
-    private boolean isStale = true;
+    private volatile boolean isStale = true;
+    private boolean isInOutage = true;
+    private boolean lacksOwnWrite;
     private long outageCount;
 
     Staleness(Executor executor, String subject) {
         notifications = new Notifications(executor, subject);
     }
 
-    synchronized boolean isStale() {
+    boolean isStale() {
         return isStale;
     }
 
@@ -46,7 +48,14 @@ final class Staleness {
         }
     }
 
-    private void change(boolean value) {
+    synchronized void lacksOwnWrite(boolean value) {
+        lacksOwnWrite = value;
+        change(isInOutage);
+    }
+
+    private void change(boolean hasOutage) {
+        isInOutage = hasOutage;
+        boolean value = isInOutage || lacksOwnWrite;
         if (isStale != value) {
             isStale = value;
             listeners.forEach(listener -> report(listener, value));

@@ -1,0 +1,118 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Bytes;
+import io.stele.client.GetResult;
+import io.stele.client.KeyValue;
+import io.stele.client.WatchEvent;
+import io.stele.client.recipes.PrefixCache.Snapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The pairs of a {@link PrefixCache}. One version follows the watch, and gives events their previous pairs. Readers see
+ * that one, unless a read of the store has overtaken it. The cache's lock guards all changes.
+ */
+final class CacheContents {
+    /** The pairs at one revision of the history that the client's restore count names. */
+    record Version(PairTree tree, Snapshot snapshot, long restoreCount) {
+        static Version of(PairTree tree, long revision, long restoreCount) {
+            return new Version(tree, new Snapshot(revision, PairMap.of(tree, CachedPair::pair)), restoreCount);
+        }
+
+        long revision() {
+            return snapshot.revision();
+        }
+
+        /** Keeps the map if nothing has changed, so that readers can keep what they have derived from it. */
+        Version next(PairTree changed, long revision) {
+            return changed.equals(tree)
+                    ? new Version(tree, new Snapshot(revision, snapshot.pairs()), restoreCount)
+                    : of(changed, revision, restoreCount);
+        }
+    }
+
+    /** The number of followed pairs on each lease. A pair is counted for at least as long as it is shown. */
+    private final Map<Long, Integer> leases = new ConcurrentHashMap<>();
+
+    private volatile Version followed;
+    private volatile Version shown;
+
+    CacheContents(long restoreCount) {
+        followed = Version.of(PairTree.EMPTY, 0, restoreCount);
+        shown = followed;
+    }
+
+    Version shown() {
+        return shown;
+    }
+
+    long followedRevision() {
+        return followed.revision();
+    }
+
+    boolean mayShowLease(long leaseId) {
+        return !shown.tree.equals(followed.tree) || leases.containsKey(leaseId);
+    }
+
+    /** Returns the differences from the followed pairs. */
+    List<WatchEvent> replace(GetResult listed, long restoreCount) {
+        long revision = listed.header().revision();
+        PairTree tree = PairTree.of(listed.pairs());
+        List<WatchEvent> changes = new ArrayList<>();
+        for (KeyValue pair : listed.pairs()) {
+            KeyValue previous = find(followed.tree, pair.key());
+            if (!pair.equals(previous)) {
+                changes.add(new WatchEvent(false, pair, previous));
+            }
+        }
+        for (KeyValue previous : followed.snapshot.pairs().values()) {
+            if (tree.find(previous.key()) == null) {
+                changes.add(
+                        new WatchEvent(true, new KeyValue(previous.key(), Bytes.EMPTY, 0, revision, 0, 0), previous));
+            }
+        }
+        follow(Version.of(tree, revision, restoreCount), changes);
+        return changes;
+    }
+
+    /** Returns the events with their previous pairs. */
+    List<WatchEvent> apply(List<WatchEvent> events, long revision) {
+        PairTree tree = followed.tree;
+        List<WatchEvent> changes = new ArrayList<>(events.size());
+        for (WatchEvent event : events) {
+            KeyValue pair = event.pair();
+            changes.add(new WatchEvent(event.isDelete(), pair, find(tree, pair.key())));
+            tree = event.isDelete() ? tree.without(pair.key()) : tree.with(pair);
+        }
+        follow(followed.next(tree, Math.max(revision, followed.revision())), changes);
+        return changes;
+    }
+
+    /** Does nothing if readers already see a later version. */
+    void show(Version version) {
+        if (version.restoreCount > shown.restoreCount
+                || (version.restoreCount == shown.restoreCount && version.revision() >= shown.revision())) {
+            shown = version;
+        }
+    }
+
+    private void follow(Version next, List<WatchEvent> changes) {
+        changes.forEach(change -> countLease(change.isDelete() ? null : change.pair(), 1));
+        followed = next;
+        show(next);
+        changes.forEach(change -> countLease(change.previous(), -1));
+    }
+
+    private void countLease(KeyValue pair, int delta) {
+        if (pair != null && pair.lease() != 0) {
+            leases.merge(pair.lease(), delta, (count, added) -> count + added == 0 ? null : count + added);
+        }
+    }
+
+    private static KeyValue find(PairTree tree, Bytes key) {
+        CachedPair found = tree.find(key);
+        return found == null ? null : found.pair();
+    }
+}
