@@ -163,7 +163,7 @@ final class ConfigRefresher implements SmartLifecycle {
         caches.forEach((prefix, cache) -> {
             long restoreCount = client.get().restoreCount();
             if (!cache.isStale()) {
-                PrefixCache.Snapshot snapshot = cache.snapshot();
+                PrefixCache.Snapshot snapshot = cache.peek();
                 note(prefix, snapshot.pairs().values(), new Position(restoreCount, snapshot.revision()));
             }
         });

@@ -2,6 +2,7 @@ package io.stele.spring;
 
 import io.stele.client.SteleClient;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -99,18 +100,18 @@ final class DiscoveryConfiguration {
 
                 @Override
                 public Flux<ServiceInstance> getInstances(String service) {
-                    return ask(() -> directory.instances(service));
+                    return ask(() -> directory.instances(service), () -> directory.isLoaded(service));
                 }
 
                 @Override
                 public Flux<String> getServices() {
-                    return ask(directory::services);
+                    return ask(directory::services, directory::isLoaded);
                 }
 
-                private <T> Flux<T> ask(Supplier<List<T>> request) {
+                private <T> Flux<T> ask(Supplier<List<T>> request, BooleanSupplier isLocal) {
                     Flux<T> answer = Flux.defer(() -> Flux.fromIterable(request.get()));
                     return Flux.defer(
-                            () -> directory.isLoaded() ? answer : answer.subscribeOn(Schedulers.boundedElastic()));
+                            () -> isLocal.getAsBoolean() ? answer : answer.subscribeOn(Schedulers.boundedElastic()));
                 }
             };
         }

@@ -7,14 +7,18 @@ import io.stele.client.GetOptions;
 import io.stele.client.KeyValue;
 import io.stele.client.KvClient;
 import io.stele.client.SteleClient;
+import io.stele.client.SteleException;
 import io.stele.client.WatchEvent;
 import io.stele.client.recipes.PrefixCache;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -36,14 +40,19 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
     /** The health check lists the services, and must not wait long for a cluster that has never answered. */
     private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(1);
 
+    /** A parsed pair. The service is empty if the key names no instance, and the instance if the value is invalid. */
+    private record Listed(String service, Optional<ServiceInstance> instance) {}
+
+    private final Function<KeyValue, Listed> decoder = pair -> new Listed(serviceOf(pair), parse(pair, false));
     private final SteleClient client;
     private final String prefix;
     private final ApplicationEventPublisher events;
 
     /** The caches of single services. They serve a user who may not read the whole prefix. */
-    private final Map<String, PrefixCache> singles = new HashMap<>();
+    private final Map<String, PrefixCache> singles = new ConcurrentHashMap<>();
 
     private volatile PrefixCache all;
+    private volatile boolean isListingDenied;
     private long changeCount;
     private long announcedCount;
     private boolean isAnnouncing;
@@ -65,32 +74,65 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
         return cache != null && cache.revision() > 0;
     }
 
+    /** Whether the instances of this service are known without asking the cluster. */
+    boolean isLoaded(String service) {
+        return isLoaded() || isLoaded(singles.get(prefix + service + "/"));
+    }
+
     List<ServiceInstance> instances(String service) {
         Bytes folder = Bytes.of(prefix + service + "/");
-        Collection<KeyValue> pairs = cached(folder)
-                .orElseGet(() -> client.blocking()
-                        .get(folder, GetOptions.DEFAULT.withPrefix())
-                        .pairs());
-        return pairs.stream()
-                .filter(pair -> service.equals(serviceOf(pair)))
-                .flatMap(pair -> parse(pair, false).stream())
+        Collection<Listed> entries = cached(folder)
+                .map(known -> known.subMap(folder, folder.prefixEnd()).values())
+                .orElseGet(() -> client.blocking().get(folder, GetOptions.DEFAULT.withPrefix()).pairs().stream()
+                        .map(decoder)
+                        .toList());
+        return entries.stream()
+                .filter(entry -> service.equals(entry.service) && entry.instance.isPresent())
+                .map(entry -> entry.instance.orElseThrow())
                 .toList();
     }
 
     List<String> services() {
         follow();
-        Collection<KeyValue> pairs = isLoaded()
-                ? all.snapshot().pairs().values()
-                : BlockingClient.await(listing()
-                                .get(
-                                        Bytes.of(prefix),
-                                        GetOptions.DEFAULT.withPrefix().withKeysOnly()))
-                        .pairs();
-        return pairs.stream()
-                .map(this::serviceOf)
+        return entriesOf(all)
+                .map(ServiceDirectory::servicesOf)
+                .orElseGet(this::listServices)
                 .filter(service -> !service.isEmpty())
                 .distinct()
                 .toList();
+    }
+
+    /** A user who may not read the whole prefix gets the services that the application has looked up. */
+    private Stream<String> listServices() {
+        if (!isListingDenied) {
+            try {
+                GetOptions keys = GetOptions.DEFAULT.withPrefix().withKeysOnly();
+                return BlockingClient.await(listing().get(Bytes.of(prefix), keys)).pairs().stream()
+                        .map(this::serviceOf);
+            } catch (SteleException e) {
+                if (e.status() != SteleException.Status.PERMISSION_DENIED) {
+                    throw e;
+                }
+                isListingDenied = true; // the cache of all services notices a later grant
+                LOG.info("the user may not read all of " + prefix + "; only services that were looked up are listed");
+            }
+        }
+        return entriesOfSingles().stream().flatMap(ServiceDirectory::servicesOf).sorted();
+    }
+
+    private synchronized List<NavigableMap<Bytes, Listed>> entriesOfSingles() {
+        return singles.values().stream()
+                .flatMap(single -> entriesOf(single).stream())
+                .toList();
+    }
+
+    private static Stream<String> servicesOf(Map<Bytes, Listed> entries) {
+        return entries.values().stream().map(Listed::service);
+    }
+
+    /** Never waits, because the caller may be an event loop. */
+    private Optional<NavigableMap<Bytes, Listed>> entriesOf(PrefixCache cache) {
+        return isLoaded(cache) ? Optional.of(cache.decodedBy(decoder).peek()) : Optional.empty();
     }
 
     private KvClient listing() {
@@ -122,7 +164,11 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
         }
     }
 
-    private synchronized Optional<Collection<KeyValue>> cached(Bytes folder) {
+    private Optional<NavigableMap<Bytes, Listed>> cached(Bytes folder) {
+        return isLoaded() && singles.isEmpty() ? entriesOf(all) : chooseCache(folder);
+    }
+
+    private synchronized Optional<NavigableMap<Bytes, Listed>> chooseCache(Bytes folder) {
         follow();
         PrefixCache cache = all;
         if (isLoaded(cache)) {
@@ -132,12 +178,7 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
                     folder.utf8(),
                     name -> singles.size() < SINGLES_MAX ? PrefixCache.start(client, name, this::onChange) : null);
         }
-        return isLoaded(cache)
-                ? Optional.of(cache.snapshot()
-                        .pairs()
-                        .subMap(folder, folder.prefixEnd())
-                        .values())
-                : Optional.empty();
+        return entriesOf(cache);
     }
 
     private void closeSingles() {

@@ -2,9 +2,13 @@ package io.stele.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.Bytes;
+import io.stele.client.ClientContext;
+import io.stele.client.Permission;
 import io.stele.client.SteleClient;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
@@ -199,6 +203,42 @@ final class DiscoveryTest {
             await(() -> client.blocking()
                     .value("services/" + self.getServiceId() + "/" + self.getInstanceId())
                     .isPresent());
+        }
+    }
+
+    @Test
+    void shouldListWhatALimitedUserHasLookedUp() throws Exception {
+        try (EmbeddedStele stele = EmbeddedStele.start();
+                SteleClient root = stele.connect()) {
+            Bytes stock = Bytes.of("services/stock/");
+            root.blocking().put("services/stock/a", "a:1");
+            root.blocking().put("services/secret/b", "b:1");
+            for (String name : List.of("root", "shop")) {
+                root.auth().addUser(name, "test").join();
+                root.auth().addRole(name).join();
+                root.auth().grantRole(name, name).join();
+            }
+            root.auth()
+                    .grantPermission(
+                            "shop",
+                            new Permission(
+                                    Permission.Type.READ,
+                                    stock.toArray(),
+                                    stock.prefixEnd().toArray()))
+                    .join();
+            root.auth().enable().join();
+            try (SteleClient shop = SteleClient.connect(
+                            new ClientContext().endpoints(stele.endpoints()).credentials("shop", "test"));
+                    ServiceDirectory directory = new ServiceDirectory(shop, "services/", event -> {})) {
+                assertEquals(List.of(), directory.services());
+                assertEquals(1, directory.instances("stock").size());
+                await(() -> directory.isLoaded("stock"));
+                stele.stop(0);
+                assertEquals(List.of("stock"), directory.services());
+                assertSame(
+                        directory.instances("stock").get(0),
+                        directory.instances("stock").get(0));
+            }
         }
     }
 
