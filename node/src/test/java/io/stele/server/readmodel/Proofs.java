@@ -40,7 +40,7 @@ final class Proofs {
     static List<Proof> ofClients(Scenario scenario, Flaw flaw, List<View> views) {
         Proofs all = new Proofs(scenario, flaw, views);
         all.extend(0);
-        return all.proofs.stream().distinct().toList();
+        return all.proofs;
     }
 
     /** A follower's request reaches only a leader of its own term and origin. */

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
@@ -92,19 +93,34 @@ final class Search {
 
     /** Describes a run in which a stale read stands on one of the proofs. */
     Optional<String> staleRead(List<Proof> proofs) {
-        for (Map.Entry<Start, List<World>> start : starts.entrySet()) {
-            for (Proof proof : proofs) {
-                if (proof.readIndex() < start.getKey().committedIndex
-                        && isComplete(proof, shown(proof, start.getKey().laterViews))) {
-                    Optional<String> run = runShowing(proof, start.getValue());
-                    if (run.isPresent()) {
-                        return run.map(steps -> "a read that began after the commit of entry "
-                                + start.getKey().committedIndex + " stands at entry " + proof.readIndex() + steps);
-                    }
+        List<Start> all = List.copyOf(starts.keySet());
+        Map<Integer, BitSet> byIndex = new HashMap<>();
+        Map<Integer, BitSet> byView = new HashMap<>();
+        for (Proof proof : proofs) {
+            BitSet suspects = new BitSet();
+            suspects.or(byIndex.computeIfAbsent(
+                    proof.readIndex(), index -> places(all, start -> start.committedIndex > index)));
+            for (Integer view : proof.views()) {
+                suspects.and(byView.computeIfAbsent(view, each -> places(all, start -> start.laterViews.get(each))));
+            }
+            for (int i = suspects.nextSetBit(0); i >= 0; i = suspects.nextSetBit(i + 1)) {
+                Start start = all.get(i);
+                Optional<String> run = runShowing(proof, starts.get(start));
+                if (run.isPresent()) {
+                    return run.map(steps -> "a read that began after the commit of entry " + start.committedIndex
+                            + " stands at entry " + proof.readIndex() + steps);
                 }
             }
         }
         return Optional.empty();
+    }
+
+    private static BitSet places(List<Start> all, Predicate<Start> condition) {
+        BitSet places = new BitSet();
+        for (int i = 0; i < all.size(); i++) {
+            places.set(i, condition.test(all.get(i)));
+        }
+        return places;
     }
 
     private Optional<String> runShowing(Proof proof, List<World> beginnings) {
