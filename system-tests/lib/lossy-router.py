@@ -1,4 +1,4 @@
-"""lossy-router.py DELAY_MS LOSS_PERCENT: routes IPv4 between the TUN devices wan1 to wan3, which it creates.
+"""lossy-router.py DELAY_MS LOSS_PERCENT: routes IPv4 between the TUN devices wan1 to wan4, which it creates.
 
 A packet for x.x.x.N goes to wanN after the one-way delay. Fragments are dropped. SIGUSR1 blocks or unblocks UDP.
 Unlike netem, it needs no optional kernel module.
@@ -30,7 +30,7 @@ def passes(packet):
     return is_whole and packet[19] in devices and packet[9] not in blocked and random.random() >= loss
 
 
-devices = {host: os.open("/dev/net/tun", os.O_RDWR) for host in (1, 2, 3)}
+devices = {host: os.open("/dev/net/tun", os.O_RDWR) for host in (1, 2, 3, 4)}
 for host, device in devices.items():
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"wan%d" % host, TUN_WITHOUT_PACKET_INFO))
 queue = collections.deque()

@@ -1,7 +1,10 @@
 package io.stele.perf.crash;
 
+import static io.stele.perf.crash.RegisterClient.key;
+import static io.stele.perf.crash.RegisterClient.number;
+
 import io.stele.client.Bytes;
-import io.stele.client.KeyValue;
+import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.process.MemberHosts;
@@ -23,13 +26,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Repeatedly injects faults into a cluster of processes under load, and checks the client's history: no acknowledged
  * write is lost or applied twice, every read is linearizable, and no request fails.
  *
  * <p>Each key has one writer, which writes 1, 2, 3, ... and waits for each acknowledgement. Reads run concurrently.
- * {@link RegisterHistory} has the rules.
+ * {@link RegisterHistory} and {@link RegisterClient} have the rules. A client repeats a read that is older than what it
+ * has seen, which would hide a stale one. So other clients than the writing one make the linearizable reads.
  */
 public final class ClusterCrashLoop {
     /** A fault. It hits the leader unless stated otherwise. */
@@ -49,7 +54,13 @@ public final class ClusterCrashLoop {
         /** Outgoing peer traffic is dropped. */
         CUT_OUT,
         /** A follower restarts with flipped bits in its WAL or page file. */
-        ROT
+        ROT,
+        /** A compaction of the whole history. */
+        COMPACT,
+        /** Reads of new keys make each member's key index grow. */
+        GROW,
+        /** A follower is paused until it needs a snapshot, and is read while it installs that. */
+        SNAPSHOT
     }
 
     private static final int KEYS = 32;
@@ -116,19 +127,23 @@ public final class ClusterCrashLoop {
     public List<String> run(int rounds, List<Fault> faults, Duration rest) throws IOException, InterruptedException {
         try (pauses;
                 ProcessCluster cluster = ProcessCluster.start(directory, memberCount, flags, hosts);
-                SteleClient client = cluster.connect(TIMEOUT)) {
+                SteleClient client = cluster.connect(TIMEOUT);
+                SteleClient second = cluster.connect(TIMEOUT);
+                SteleClient third = cluster.connect(TIMEOUT)) {
+            RegisterClient writer = registers(client);
+            List<RegisterClient> readers = List.of(registers(second), registers(third));
             List<CompletableFuture<Void>> load = new ArrayList<>();
             for (int key = 0; key < KEYS; key++) {
                 int register = key;
-                load.add(repeat(() -> write(client, register)));
-                load.add(repeat(() -> read(client, register)));
+                load.add(repeat(() -> write(writer, register)));
+                load.add(repeat(() -> read(writer, readers, register)));
             }
             for (int round = 0; round < rounds && violations.isEmpty(); round++) {
                 Fault fault = faults.get(round % faults.size());
                 Thread.sleep(rest.toMillis()
                         + random.nextInt(FAULT_DELAY_MS_MIN, FAULT_DELAY_MS_MAX)); // the random time of the fault
                 gaps.begin();
-                String what = inject(cluster, victim(fault, round, cluster.leader(client)), fault);
+                String what = inject(cluster, client, fault, round);
                 awaitWrite(client);
                 gaps.end();
                 progress.accept((round + 1) + " of " + rounds + " " + what + ": " + gaps.describeLast() + "; "
@@ -155,18 +170,22 @@ public final class ClusterCrashLoop {
         }
     }
 
+    /** The member that the fault hits, or -1 for all. */
     private int victim(Fault fault, int round, int leader) {
         int known = leader < 0 ? random.nextInt(memberCount) : leader;
         return switch (fault) {
             case KILL, PAUSE, RESTART, CUT, CUT_IN, CUT_OUT -> known;
             case ROLL -> round % memberCount;
-            case ROT -> (known + 1) % memberCount;
+            case ROT, SNAPSHOT -> (known + 1) % memberCount;
+            case COMPACT, GROW -> -1;
         };
     }
 
     /** Returns a description of the fault. */
-    private String inject(ProcessCluster cluster, int victim, Fault fault) throws IOException, InterruptedException {
-        String what = fault + " of m" + victim;
+    private String inject(ProcessCluster cluster, SteleClient client, Fault fault, int round)
+            throws IOException, InterruptedException {
+        int victim = victim(fault, round, cluster.leader(client));
+        String what = fault + (victim < 0 ? " of all members" : " of m" + victim);
         switch (fault) {
             case KILL -> {
                 cluster.node(victim).kill();
@@ -191,8 +210,54 @@ public final class ClusterCrashLoop {
                 what += stop(cluster, victim) + ", " + BitRot.inject(cluster.dataDirectory(victim), random);
                 cluster.start(victim);
             }
+            case COMPACT -> StoreChurn.compact(client.kv());
+            case GROW -> growIndexes(cluster, round);
+            case SNAPSHOT -> forceSnapshot(cluster, client, victim);
         }
         return what;
+    }
+
+    private static void growIndexes(ProcessCluster cluster, int round) throws InterruptedException {
+        for (int i = 0; i < cluster.count(); i++) {
+            try (SteleClient member = connect(cluster, i)) {
+                StoreChurn.growIndex(member.kv(), round);
+            }
+        }
+    }
+
+    private void forceSnapshot(ProcessCluster cluster, SteleClient client, int victim)
+            throws IOException, InterruptedException {
+        long countBefore = StoreChurn.snapshotCount(cluster);
+        cluster.node(victim).pause(true);
+        StoreChurn.outrunLog(client.kv());
+        cluster.node(victim).pause(false);
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        try (SteleClient member = connect(cluster, victim)) { // the other clients avoid a member that lags
+            RegisterClient reader = registers(member);
+            while (StoreChurn.snapshotCount(cluster) == countBefore) {
+                if (System.nanoTime() - deadlineNs > 0) {
+                    throw new BenchException("member " + victim + " has installed no snapshot");
+                }
+                readAll(reader, true);
+            }
+            readAll(reader, false);
+        }
+    }
+
+    private static void readAll(RegisterClient reader, boolean isSerializable) {
+        IntStream.range(0, KEYS)
+                .mapToObj(key -> reader.read(key, isSerializable))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static SteleClient connect(ProcessCluster cluster, int member) {
+        return SteleClient.connect(
+                new ClientContext().endpoints(cluster.endpoint(member)).requestTimeout(TIMEOUT));
+    }
+
+    private RegisterClient registers(SteleClient client) {
+        return new RegisterClient(client.kv(), histories, violations::add);
     }
 
     private String stop(ProcessCluster cluster, int victim) throws InterruptedException {
@@ -241,15 +306,6 @@ public final class ClusterCrashLoop {
         return gaps.percentileMs(share);
     }
 
-    private static Bytes key(int key) {
-        return Bytes.of("register/" + key);
-    }
-
-    /** The number read, or 0 for a missing key. */
-    private static long number(KeyValue pair) {
-        return pair == null ? 0 : Long.parseLong(pair.value().utf8());
-    }
-
     /** Repeats the request until the run ends or the request fails. */
     private CompletableFuture<Void> repeat(Supplier<CompletableFuture<Void>> turn) {
         CompletableFuture<Void> end = new CompletableFuture<>();
@@ -277,32 +333,18 @@ public final class ClusterCrashLoop {
         var unused = pacer.schedule(() -> repeat(turn, end), thinkTimeUs, TimeUnit.MICROSECONDS);
     }
 
-    private CompletableFuture<Void> write(SteleClient client, int key) {
-        long number = histories[key].onSend();
-        return labelled(key, "write", client.kv().put(key(key), Bytes.of(Long.toString(number))))
-                .thenAccept(result -> {
-                    histories[key].onAcknowledged(number);
-                    acknowledged.incrementAndGet();
-                    gaps.onAcknowledged();
-                });
-    }
-
-    private CompletableFuture<Void> read(SteleClient client, int key) {
-        long floor = histories[key].onRead();
-        return labelled(key, "read", client.kv().get(key(key))).thenAccept(result -> {
-            KeyValue pair = result.first();
-            String violation =
-                    histories[key].check("register/" + key, floor, number(pair), pair == null ? 0 : pair.version());
-            if (violation != null) {
-                violations.add(violation);
-            }
-            reads.incrementAndGet();
+    private CompletableFuture<Void> write(RegisterClient writer, int key) {
+        return writer.write(key).thenRun(() -> {
+            acknowledged.incrementAndGet();
+            gaps.onAcknowledged();
         });
     }
 
-    /** Adds the key and the kind of request to a failure. */
-    private static <T> CompletableFuture<T> labelled(int key, String what, CompletableFuture<T> call) {
-        return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                new BenchException(key(key) + ": a " + what + " failed: " + failure, failure)));
+    private CompletableFuture<Void> read(RegisterClient writer, List<RegisterClient> readers, int key) {
+        ThreadLocalRandom choices = ThreadLocalRandom.current();
+        boolean isSerializable = choices.nextInt(3) == 0;
+        RegisterClient reader =
+                isSerializable && choices.nextBoolean() ? writer : readers.get(choices.nextInt(readers.size()));
+        return reader.read(key, isSerializable).thenRun(reads::incrementAndGet);
     }
 }
