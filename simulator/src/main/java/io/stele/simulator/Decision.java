@@ -20,7 +20,8 @@ public enum Decision {
     AUTH(16),
     BACKUP(17),
     PAGE_CACHE(18),
-    IMAGE(19);
+    IMAGE(19),
+    READ(20);
 
     /** Part of the hash input: changing it changes every run. */
     final long salt;

@@ -1,12 +1,16 @@
 package io.stele.simulator;
 
 import io.stele.transport.ReplySplitter;
+import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.IoReader;
+import io.stele.transport.codec.ProbeReplyDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reports when the node begins a reply, because the reply must show the state of that instant. */
+/** Reports when the node or its I/O thread begins a reply, because the reply must show the state of that instant. */
 public final class ObservedLink extends ForwardingClientLink {
     /** Is told when a reply begins. */
     public interface Listener {
@@ -20,10 +24,32 @@ public final class ObservedLink extends ForwardingClientLink {
     /** Connections under back pressure. The node queues later replies for them without offering them to this link. */
     private final LongHashSet pressed = new LongHashSet();
 
+    private IoReader.Factory readers;
+
     public ObservedLink(ClientLink link, Coverage coverage, Listener listener) {
         super(link);
         this.coverage = coverage;
         this.listener = listener;
+    }
+
+    @Override
+    public void readOnIoThreads(IoReader.Factory factory) {
+        readers = factory;
+        link.readOnIoThreads((wakeReader, wakeNode) -> new InterceptedReader(factory.open(wakeReader, wakeNode)) {
+            @Override
+            protected UnsafeBuffer onReply(UnsafeBuffer frame) {
+                if (RequestFrame.templateId(frame, 0) != ProbeReplyDecoder.TEMPLATE_ID) {
+                    coverage.note(Sometimes.IO_THREAD_HIT);
+                    listener.onAnswerBegun(ReplySplitter.correlationId(frame, 0), false);
+                }
+                return frame;
+            }
+        });
+    }
+
+    /** Opens the readers of further I/O threads, which are not observed. */
+    public IoReader.Factory readers() {
+        return readers;
     }
 
     @Override

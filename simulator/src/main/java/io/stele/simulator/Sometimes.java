@@ -147,6 +147,15 @@ public enum Sometimes {
     KEY_LEFT_SELECTION(Scope.CLUSTER),
     WATCH_ENDED_BY_INDEX_DROP(Scope.CLUSTER),
 
+    // ReadSeedsTest must reach each of these.
+    IO_THREAD_HIT(Scope.BOTH),
+    HIT_WITHIN_APPLY(Scope.RARE),
+    APPLY_WITHIN_HIT(Scope.RARE),
+    READ_STOOD_AT_LEADER(Scope.RARE),
+    READ_STOOD_AT_FOLLOWER(Scope.RARE),
+    READING_MEMBER_WAS_BEHIND(Scope.RARE),
+    DEPOSED_LEADER_PROBED(Scope.RARE),
+
     // UnfitSeedsTest must reach each of these.
     IMAGE_FROM_BEFORE_A_START(Scope.RARE),
     IMAGE_OVER_A_MINUTE_OLD(Scope.RARE),

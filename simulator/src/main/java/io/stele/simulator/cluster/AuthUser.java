@@ -66,6 +66,13 @@ final class AuthUser implements ConnectedClient {
         return "user" + random.nextInt(COUNT);
     }
 
+    /** Root, or in a cluster with users sometimes one of those. */
+    static Identity anyIdentity(ClusterWorld world, SplittableRandom random) {
+        return world.options.authChangeNs > 0 && random.nextBoolean()
+                ? Identity.certificate(name(random))
+                : Identity.ROOT;
+    }
+
     void schedule() {
         world.scheduler.once(
                 world.time.nanoTime()

@@ -76,6 +76,9 @@ final class ClusterOptions {
     /** From this seed on there are old images, failed starts, unfit minorities and the previous feature level. */
     static final long UNFIT_SEEDS_FROM = 8_000_000_000_000L;
 
+    /** From this seed on there are a {@link ProbingClient} and {@link InterleavedReads}. */
+    static final long READ_SEEDS_FROM = 9_000_000_000_000L;
+
     /** These faults have random numbers of their own, so that they leave the options of older seeds as they are. */
     private static final Set<ClusterFault> LATER_FAULTS = EnumSet.of(
             ClusterFault.ROT,
@@ -371,6 +374,10 @@ final class ClusterOptions {
     /** Whether an idle node runs only at its own deadlines, and not also five times per heartbeat. */
     boolean sleepsUntilDue() {
         return prng.seed() >= SLOW_DISK_SEEDS_FROM && prng.seed() % 2 == 1;
+    }
+
+    boolean probesReads() {
+        return prng.seed() >= READ_SEEDS_FROM;
     }
 
     boolean sealsFrames() {

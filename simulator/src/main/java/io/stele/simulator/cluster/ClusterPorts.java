@@ -3,6 +3,7 @@ package io.stele.simulator.cluster;
 import io.stele.server.node.Node;
 import io.stele.simulator.Ports;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.transport.ReadQuorum;
 import io.stele.transport.peer.PeerLink;
 import org.agrona.concurrent.NanoClock;
 
@@ -42,6 +43,11 @@ public interface ClusterPorts {
     /** Whether a lock waiter checks that its own key still exists before it takes the lock. */
     default boolean lockersCheckTheirOwnKey() {
         return true;
+    }
+
+    /** Whether a client takes a read with this verdict for linearizable. */
+    default boolean letsReadStand(ReadQuorum.Verdict verdict) {
+        return verdict == ReadQuorum.Verdict.STANDS;
     }
 
     /** Whether exactly-once clients send their sequence numbers. */

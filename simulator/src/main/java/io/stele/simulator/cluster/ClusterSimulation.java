@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class ClusterSimulation {
     /** Seeds from here on have the newest faults. */
-    public static final long FIRST_SEED = ClusterOptions.UNFIT_SEEDS_FROM;
+    public static final long FIRST_SEED = ClusterOptions.READ_SEEDS_FROM;
 
     /** Seeds from here on use every feature that clients see. */
     public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
@@ -70,6 +70,9 @@ public final class ClusterSimulation {
             for (int i = 0; i < AuthUser.COUNT; i++) {
                 new AuthUser(world, i).schedule();
             }
+        }
+        if (world.options.probesReads()) {
+            new ProbingClient(world).schedule();
         }
         Administrator administrator = world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);
         faultPhase.accept(this);

@@ -35,7 +35,11 @@ final class ObservedPeers extends ForwardingPeerLink {
 
     @Override
     public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
-        if (streamKind == StreamKind.URGENT && MessageReader.isRaft(reader.templateId(buffer, offset, length))) {
+        boolean isRaft = MessageReader.isRaft(reader.templateId(buffer, offset, length));
+        if (isRaft) {
+            member.onRaftMessage();
+        }
+        if (isRaft && streamKind == StreamKind.URGENT) {
             Message message = reader.read(0, memberId, buffer, offset, length);
             durabilityCheck.onSend(message);
         }

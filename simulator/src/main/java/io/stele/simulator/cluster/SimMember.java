@@ -5,6 +5,7 @@ import static io.stele.simulator.SimTime.MS_NS;
 import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
 import io.stele.index.KeyIndex;
+import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
@@ -68,6 +69,9 @@ public final class SimMember {
     private final SplittableRandom random;
     /** Null if all pages stay cached. */
     private MemberPageCache pageCache;
+
+    /** Null while no process runs, and in the seeds without them. */
+    private InterleavedReads interleaved;
 
     DiskFaultInjector diskFaults;
     private Build build;
@@ -208,7 +212,11 @@ public final class SimMember {
         chargedSyncs = disk.syncCount();
         world.onOpening(this);
         host.limitClients(settings.clientInFlightMax, settings.clientQueueBytes);
-        host.start(context(), new Observers());
+        Observers observers = new Observers();
+        host.start(context(), observers);
+        if (world.options.probesReads() && world.hasOneHistory()) {
+            interleaved = new InterleavedReads(world, this, observers.observed.readers());
+        }
         appendedPosition = -1;
         applied = node().machine().appliedIndex();
         machineSeen = node().machine();
@@ -375,7 +383,7 @@ public final class SimMember {
         noteGap();
         world.onNodeTurn(this);
         boolean isLong = beginLongTurn();
-        int work = host.step(SimThread.NODE);
+        int work = interleaved == null ? host.step(SimThread.NODE) : interleaved.stepNode();
         if (isLong) {
             clock.pass(0, 0);
         }
@@ -399,6 +407,30 @@ public final class SimMember {
         }
         long waitNs = work > 0 ? world.options.cycleNs : node().nodeAgent().dueNs(sleepNs());
         world.scheduler.sooner(nodeSlot, nowNs + waitNs);
+        deliverReplies();
+    }
+
+    /** Gives the I/O thread a turn between two duty cycles. It runs even while the node thread waits for a sync. */
+    void runIoThread() {
+        if (pausedUntilNs <= world.time.nanoTime() && host.runIoThread()) {
+            deliverReplies();
+        }
+    }
+
+    /** A Raft message is about to leave. */
+    void onRaftMessage() {
+        if (interleaved != null) {
+            interleaved.onRaftMessage();
+        }
+    }
+
+    private void onIndexAccess() {
+        if (interleaved != null) {
+            interleaved.onIndexAccess();
+        }
+    }
+
+    private void deliverReplies() {
         for (int i = 0; i < connectedClients.size(); i++) {
             connectedClients.get(i).receive();
         }
@@ -465,6 +497,9 @@ public final class SimMember {
         long from = applied;
         applied = now;
         world.onMoved(this, from, now);
+        if (interleaved != null) {
+            interleaved.checkHits();
+        }
     }
 
     /** The last duty cycle was interrupted, but clients may have replies for the entries that it applied. */
@@ -624,6 +659,7 @@ public final class SimMember {
     private void forget() {
         isClosing = false;
         machineSeen = null;
+        interleaved = null;
         world.scheduler.set(nodeSlot, Scheduler.NEVER);
         world.scheduler.set(syncSlot, Scheduler.NEVER);
         world.scheduler.set(checkpointSlot, Scheduler.NEVER);
@@ -642,6 +678,7 @@ public final class SimMember {
     /** Connects a process to the checks, the scheduler and any planted bug. */
     private final class Observers implements Wiring {
         private final Ports ports = world.ports.node(number);
+        private ObservedLink observed;
 
         @Override
         public FileStore files(FileStore files) {
@@ -650,12 +687,13 @@ public final class SimMember {
 
         @Override
         public KeyIndex index(KeyIndex index) {
-            return ports.index(index);
+            return ports.index(((HeapKeyIndex) index).hook(SimMember.this::onIndexAccess));
         }
 
         @Override
         public ClientLink clients(ClientLink link) {
-            return ports.clients(new ObservedLink(link, world.coverage, SimMember.this::onAnswerBegun));
+            observed = new ObservedLink(link, world.coverage, SimMember.this::onAnswerBegun);
+            return ports.clients(observed);
         }
 
         @Override

@@ -26,6 +26,11 @@ public record SingleKey(Kind kind, byte[] key, byte[] end, byte[] value) {
     private static final byte[] NONE = new byte[0];
 
     public static SingleKey of(byte[] request) {
+        return of(request, false);
+    }
+
+    /** {@code isConfirmed}: whether the client has found a serializable read to be linearizable. */
+    public static SingleKey of(byte[] request, boolean isConfirmed) {
         Op op = new OpReader().read(request);
         if (op instanceof Op.Put put) {
             return put.ignoreValue() ? only(Kind.NEUTRAL) : new SingleKey(Kind.PUT, put.key(), NONE, put.value());
@@ -36,11 +41,16 @@ public record SingleKey(Kind kind, byte[] key, byte[] end, byte[] value) {
                     && !range.hasFilters()
                     && !range.keysOnly()
                     && !range.countOnly()
-                    && !range.serializable();
+                    && (isConfirmed || !range.serializable());
             return isGet ? new SingleKey(Kind.GET, range.key(), NONE, null) : only(Kind.NEUTRAL);
         }
         if (op instanceof Op.Delete delete) {
             return new SingleKey(Kind.DELETE, delete.key(), delete.end(), null);
+        }
+        if (op instanceof Op.Txn txn
+                && txn.failure().isEmpty()
+                && txn.success().stream().allMatch(Op.Range.class::isInstance)) {
+            return only(Kind.NEUTRAL);
         }
         return only(
                 op instanceof Op.Txn || op instanceof Op.Revoke || op instanceof Op.Expire ? Kind.OTHER : Kind.NEUTRAL);

@@ -51,6 +51,12 @@ public final class Call {
 
     public long answeredAtIndex = -1;
 
+    /** For a read with the flag {@code committed}: the entry that its result must include. */
+    public long leastIndex;
+
+    /** Whether its client has found such a read to be linearizable. */
+    public boolean isConfirmed;
+
     /** In a cluster: the true times of the request and of its reply. */
     public long invokedNs;
 

@@ -7,6 +7,7 @@ import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
 import io.stele.transport.codec.PermissionType;
+import io.stele.transport.codec.ProbeRequestEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Encodes requests as a sequence of native protocol messages. */
@@ -86,6 +87,18 @@ public final class RequestWriter extends RequestEncoder<RequestWriter> {
     /** One key, as it is now. */
     public RequestWriter get(byte[] key) {
         return range(key, NO_BYTES, new RangeShape());
+    }
+
+    /** One key, from the member's own state; if {@code isCommitted}, once that has reached its commit index. */
+    RequestWriter localGet(byte[] key, boolean isCommitted) {
+        appendRange(0, 0, false, false, true).flags().committed(isCommitted);
+        append(key, NO_BYTES);
+        return this;
+    }
+
+    public RequestWriter probe() {
+        return end(
+                new ProbeRequestEncoder().wrapAndApplyHeader(buffer, 0, header).limit());
     }
 
     public RequestWriter delete(byte[] key, byte[] end, boolean previous) {

@@ -10,9 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /** Generates requests. Each has its own random stream, so it depends only on its number and the newest revision. */
 public final class Workload {
+    /** The first keys, which readers and writers contend for, and on which users have permissions. */
+    public static final int HOT_KEYS = 3;
+
     private static final byte[] NO_END = {0};
     private static final int TXN_PARTS_MAX = 4;
     private static final int TXN_DEPTH = 3;
@@ -37,6 +41,34 @@ public final class Workload {
         }
         text = new StringBuilder();
         write(options.kind(random));
+        return writer.call(correlationId, text.toString());
+    }
+
+    /** A serializable get of one or more hot keys. */
+    public Call hotRead(long correlationId, SplittableRandom stream, boolean isCommitted) {
+        text = new StringBuilder(isCommitted ? "committed get" : "serializable get");
+        return ofHotKeys(correlationId, stream, HOT_KEYS, key -> writer.localGet(key, isCommitted));
+    }
+
+    /** A put of a hot key, or of several if the workload has transactions. */
+    public Call hotWrite(long correlationId, SplittableRandom stream) {
+        text = new StringBuilder("put");
+        int countMax = options.weight(Kind.TXN) > 0 ? HOT_KEYS : 1;
+        return ofHotKeys(correlationId, stream, countMax, key -> writer.put(key, value(), 0, 0));
+    }
+
+    private Call ofHotKeys(long correlationId, SplittableRandom stream, int countMax, Consumer<byte[]> operation) {
+        random = stream;
+        int count = 1 + random.nextInt(countMax);
+        int first = random.nextInt(HOT_KEYS);
+        if (count > 1) {
+            writer.txn(0, count, 0);
+        }
+        for (int i = 0; i < count; i++) {
+            byte[] key = key((first + i) % HOT_KEYS);
+            text.append(' ').append(name(key));
+            operation.accept(key);
+        }
         return writer.call(correlationId, text.toString());
     }
 

@@ -75,6 +75,10 @@ public enum Profile {
     UPGRADES_FROM_PREVIOUS(
             ClusterOptions.UNFIT_SEEDS_FROM,
             options -> options.rolloutNs > 600 * MS_NS && options.oldLevel() > FeatureLevel.BASE && isQuick(options)),
+    READS(ClusterOptions.READ_SEEDS_FROM, options -> options.workload.weight(Kind.TXN) > 0 && readsOften(options)),
+    READS_IN_ELECTIONS(
+            ClusterOptions.READ_SEEDS_FROM, options -> ELECTIONS.condition.test(options) && readsOften(options)),
+    READS_BY_USERS(ClusterOptions.READ_SEEDS_FROM, options -> AUTH.condition.test(options) && readsOften(options)),
     /** Quick elections, and no client or operator beside the {@link IdentityScenario}. */
     IDENTITY(options -> options.electionMs <= 150
             && options.fsyncNs < 2 * MS_NS
@@ -116,6 +120,10 @@ public enum Profile {
                 && options.injects(ClusterFault.FAILED_STARTS)
                 && options.memberCount == 3
                 && isQuick(options);
+    }
+
+    private static boolean readsOften(ClusterOptions options) {
+        return options.thinkNs < 60 * MS_NS && options.agingNs() == 0 && isQuick(options);
     }
 
     private static boolean isQuick(ClusterOptions options) {

@@ -36,7 +36,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *       applied index when it replied.
  *   <li>A keep-alive shows the lease of such a state. The revision in its header is that of the leader's state, which
  *       includes every write that had been acknowledged when it was sent.
- *   <li>A serializable read shows a state of its member.
+ *   <li>A serializable read shows a state of its member. With the flag {@code committed}, that state includes the
+ *       commit index of the probe before it.
  *   <li>Every entry is a request that a client sent, and no request becomes two entries. An acknowledged write is an
  *       entry, and a write that was reported to have no effect is not.
  * </ul>
@@ -201,6 +202,12 @@ public final class ClusterReplyCheck {
         }
     }
 
+    /** The client's probes have confirmed a read that was answered as a serializable one. */
+    public void onConfirmed(Call call) {
+        call.isConfirmed = true;
+        onRead(call, CanonicalReply.canonical(call.frames), call.error());
+    }
+
     /** Checks that session IDs are unique. */
     private void nameSession(Call call) {
         if (call.templateId == OpenSessionRequestDecoder.TEMPLATE_ID && !call.isDenied) {
@@ -252,8 +259,8 @@ public final class ClusterReplyCheck {
         boolean isLeaders = call.templateId == LeaseTimeToLiveRequestDecoder.TEMPLATE_ID
                 || call.templateId == LeaseKeepAliveRequestDecoder.TEMPLATE_ID;
         long to = isLeaders ? prefix.lastIndex() : call.answeredAtIndex;
-        boolean isSerializable = model.isLocal(call.request);
-        long from = isSerializable ? call.memberAppliedThen : call.invokedAtIndex;
+        boolean isSerializable = model.isLocal(call.request) && !call.isConfirmed;
+        long from = isSerializable ? Math.max(call.memberAppliedThen, call.leastIndex) : call.invokedAtIndex;
         if (to < from) {
             throw new Violation(
                     "real time",

@@ -26,7 +26,7 @@ public final class RegisterHistories {
 
     /** Adds a call as its client saw it. Calls must be added in the order of their IDs. */
     public void add(Call call) {
-        SingleKey seen = SingleKey.of(call.request);
+        SingleKey seen = SingleKey.of(call.request, call.isConfirmed);
         boolean isAnswered = call.outcome == Call.Outcome.ANSWERED;
         // Whether the error means that the request changed nothing.
         boolean isRefused = call.hasNoEffect || (isAnswered && call.error() != null);

@@ -1,0 +1,135 @@
+package io.stele.simulator.cluster;
+
+import static io.stele.simulator.check.Messages.decode;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.sim.SimThread;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Violation;
+import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.simulator.workload.Workload;
+import io.stele.transport.client.IoReader;
+import io.stele.transport.codec.ProbeReplyDecoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Runs I/O threads of one process in the middle of its node thread's work, and the other way round.
+ *
+ * <ul>
+ *   <li>In a duty cycle that applies entries, a read runs before and after every access to the key index.
+ *   <li>Or the whole cycle runs within a read: after it has loaded the view, before or after one of its lookups.
+ *   <li>A probe runs whenever a Raft message leaves.
+ * </ul>
+ */
+final class InterleavedReads {
+    private static final int WITHIN_READ_ONE_IN = 4;
+
+    private enum Mode {
+        OFF,
+        READS_WITHIN_CYCLE,
+        CYCLE_WITHIN_READ
+    }
+
+    private final ClusterWorld world;
+    private final SimMember member;
+    private final SplittableRandom random;
+    private final Workload workload;
+    private final DirectReader reader;
+    private final DirectReader prober;
+    private final Call probe = new RequestWriter().probe().call(1, "probe");
+    private final List<Call> hits = new ArrayList<>();
+    private Mode mode = Mode.OFF;
+    private int accessesBeforeCycle;
+    private int workCount;
+
+    InterleavedReads(ClusterWorld world, SimMember member, IoReader.Factory readers) {
+        this.world = world;
+        this.member = member;
+        random = world.prng.stream(Decision.READ, 1L + member.number, member.bootNumber());
+        workload = new Workload(world.options.workload);
+        long connectionId = member.connect().connectionId();
+        reader = new DirectReader(readers, connectionId);
+        prober = new DirectReader(readers, connectionId);
+    }
+
+    /** Runs one duty cycle of the node, and returns its work count. */
+    int stepNode() {
+        try {
+            if (raft().lastIndex() > member.applied() && random.nextInt(WITHIN_READ_ONE_IN) == 0 && stepWithinRead()) {
+                return workCount;
+            }
+            mode = Mode.READS_WITHIN_CYCLE;
+            return member.host.step(SimThread.NODE);
+        } finally {
+            mode = Mode.OFF;
+        }
+    }
+
+    /** False if the read ended before the chosen moment. */
+    private boolean stepWithinRead() {
+        long revision = member.node().machine().revision();
+        mode = Mode.CYCLE_WITHIN_READ;
+        accessesBeforeCycle = random.nextInt(2 * Workload.HOT_KEYS);
+        if (read() && member.node().machine().revision() > revision) {
+            world.coverage.note(Sometimes.APPLY_WITHIN_HIT);
+        }
+        return mode == Mode.OFF;
+    }
+
+    /** The key index calls it before and after each lookup and change. */
+    void onIndexAccess() {
+        if (mode == Mode.CYCLE_WITHIN_READ && accessesBeforeCycle-- == 0) {
+            mode = Mode.OFF;
+            workCount = member.host.step(SimThread.NODE);
+        } else if (mode == Mode.READS_WITHIN_CYCLE && raft().commitIndex() > member.applied()) {
+            mode = Mode.OFF;
+            if (read()) {
+                world.coverage.note(Sometimes.HIT_WITHIN_APPLY);
+            }
+            mode = Mode.READS_WITHIN_CYCLE;
+        }
+    }
+
+    private boolean read() {
+        Call call = workload.hotRead(world.nextCorrelationId(), random, false);
+        call.identity = AuthUser.anyIdentity(world, random);
+        call.invokedAtIndex = world.prefix.lastIndex();
+        call.memberAppliedThen = member.applied();
+        byte[] reply = reader.ask(call);
+        if (reply != null) {
+            call.frames.add(reply);
+            hits.add(call);
+        }
+        return reply != null;
+    }
+
+    /** Checks the cycle's hits, once the reference model has its entries. */
+    void checkHits() {
+        for (Call call : hits) {
+            boolean hasLostState = member.applied() < call.memberAppliedThen;
+            call.answeredAtIndex = hasLostState ? world.prefix.lastIndex() : member.applied();
+            world.timeline.fold(call.frames.get(0));
+            world.answers.onAnswered(call);
+        }
+        hits.clear();
+    }
+
+    /** The receiver may act on the message at once, so no probe may return less from now on. */
+    void onRaftMessage() {
+        ProbeReplyDecoder reply = decode(prober.ask(probe), new ProbeReplyDecoder()::wrapAndApplyHeader);
+        if (reply.raftTerm() != raft().term() || reply.commitIndex() != raft().commitIndex()) {
+            throw new Violation(
+                    "published view",
+                    member + " sends a message in term " + raft().term() + " with commit index " + raft().commitIndex()
+                            + ", and answers " + reply);
+        }
+    }
+
+    private RaftStatus raft() {
+        return member.node().raft();
+    }
+}

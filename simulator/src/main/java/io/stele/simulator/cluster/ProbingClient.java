@@ -1,0 +1,199 @@
+package io.stele.simulator.cluster;
+
+import static io.stele.simulator.SimTime.MS_NS;
+import static io.stele.simulator.check.Messages.decode;
+
+import io.stele.simulator.Decision;
+import io.stele.simulator.Prng;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Violation;
+import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.simulator.workload.Workload;
+import io.stele.transport.ReadQuorum;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.ProbeReplyDecoder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A client that confirms its own reads with {@link ReadQuorum}, as the Java client does. Unlike that one, it reads at
+ * any member, however unfit, and accepts a result that is older than one it has seen. So only the rule protects it.
+ * Each probe arrives after its own delay. The client also writes the keys that it reads.
+ */
+final class ProbingClient {
+    private static final int WRITER_NUMBER = 520;
+    private static final int WRITE_ONE_IN = 3;
+    private static final int LATE_ONE_IN = 8;
+
+    private final ClusterWorld world;
+    private final SplittableRandom random;
+    private final Workload workload;
+    private final ClusterClient writer;
+    private final Map<SimMember, Link> links = new HashMap<>();
+
+    ProbingClient(ClusterWorld world) {
+        this.world = world;
+        random = world.prng.stream(Decision.READ, 0, 0);
+        workload = new Workload(world.options.workload);
+        writer = ClusterClient.passive(world, WRITER_NUMBER);
+        writer.listener(write -> read()); // when followers are most likely to lag
+        world.clients.add(writer);
+    }
+
+    void schedule() {
+        world.scheduler.once(world.time.nanoTime() + ClusterOptions.around(random, world.options.thinkNs), this::turn);
+    }
+
+    private void turn() {
+        if (world.isFaultPhaseOver) {
+            return;
+        }
+        schedule();
+        if (random.nextInt(WRITE_ONE_IN) == 0 && writer.ensureConnected() && writer.isQuiet()) {
+            writer.send(id -> workload.hotWrite(id, random));
+        } else {
+            read();
+        }
+    }
+
+    private void read() {
+        List<SimMember> up = world.up();
+        if (up.isEmpty()) {
+            return;
+        }
+        Round round = new Round(up.get(random.nextInt(up.size())));
+        for (SimMember member : up) {
+            Link link = links.computeIfAbsent(member, Link::new);
+            long delayNsMax = random.nextInt(LATE_ONE_IN) == 0 ? 4 * MS_NS * world.options.electionMs : MS_NS;
+            world.scheduler.once(
+                    world.time.nanoTime() + Prng.logUniform(random, delayNsMax / 100, delayNsMax),
+                    () -> round.arriveAt(link));
+        }
+    }
+
+    /** One read, and its probes. */
+    private final class Round {
+        private final SimMember reader;
+        private final Call call;
+        private final ReadQuorum quorum = new ReadQuorum();
+        private int readersAnswer;
+        private boolean isAtLeader;
+
+        Round(SimMember reader) {
+            this.reader = reader;
+            call = workload.hotRead(world.nextCorrelationId(), random, true);
+            call.identity = AuthUser.anyIdentity(world, random);
+            call.invokedNs = world.time.nanoTime();
+            world.answers.onInvoked(call, reader.applied());
+            if (world.timeline.isRead()) {
+                world.log("the probing client sends " + reader + " " + call);
+            }
+        }
+
+        void arriveAt(Link link) {
+            if (link.connection == null) {
+                return;
+            }
+            link.send(
+                    new RequestWriter().probe().call(world.nextCorrelationId(), "probe"),
+                    probe -> onProbeAnswered(link.member, probe.frames.get(0)));
+            if (link.member == reader) {
+                link.send(call, read -> onResult());
+            }
+            link.member.runIoThread();
+        }
+
+        private void onProbeAnswered(SimMember member, byte[] frame) {
+            ProbeReplyDecoder reply = decode(frame, new ProbeReplyDecoder()::wrapAndApplyHeader);
+            if (world.timeline.isRead()) {
+                world.log(member + " answers the probe for #" + call.correlationId + ": " + reply);
+            }
+            UnsafeBuffer voters = new UnsafeBuffer(new byte[0]);
+            reply.wrapVoters(voters);
+            boolean confirms = reply.confirms() != 0;
+            int answer = quorum.add(
+                    reply.memberId(), reply.origin(), reply.raftTerm(), reply.commitIndex(), confirms, voters);
+            if (member == reader) {
+                readersAnswer = answer;
+                isAtLeader = voters.capacity() > 0;
+                call.leastIndex = confirms ? reply.commitIndex() : 0;
+            }
+            if (voters.capacity() > 0 && reply.commitIndex() < call.invokedAtIndex) {
+                world.coverage.note(Sometimes.DEPOSED_LEADER_PROBED);
+            }
+            decide();
+        }
+
+        private void onResult() {
+            world.answers.onAnswered(call);
+            decide();
+        }
+
+        private void decide() {
+            if (call.outcome != Call.Outcome.ANSWERED || call.wasRefused || call.isConfirmed) {
+                return;
+            }
+            ReadQuorum.Verdict verdict = quorum.verdict(readersAnswer);
+            if (world.ports.letsReadStand(verdict)) {
+                call.returnedNs = world.time.nanoTime();
+                world.answers.onConfirmed(call);
+                world.coverage.note(isAtLeader ? Sometimes.READ_STOOD_AT_LEADER : Sometimes.READ_STOOD_AT_FOLLOWER);
+            } else if (verdict == ReadQuorum.Verdict.BEHIND) {
+                world.coverage.note(Sometimes.READING_MEMBER_WAS_BEHIND);
+            }
+        }
+    }
+
+    private record Pending(Call call, Consumer<Call> listener) {}
+
+    /** The connection to one process. */
+    private final class Link implements ConnectedClient {
+        private final SimMember member;
+        private final Map<Long, Pending> pending = new HashMap<>();
+        private SimClient connection;
+
+        Link(SimMember member) {
+            this.member = member;
+            connection = member.connect();
+            member.connectedClients.add(this);
+        }
+
+        void send(Call call, Consumer<Call> listener) {
+            pending.put(call.correlationId, new Pending(call, listener));
+            member.send(connection.caller(call.identity.caller()), call.request);
+        }
+
+        @Override
+        public SimClient connection() {
+            return connection;
+        }
+
+        @Override
+        public void onFrame(byte[] frame) {
+            world.timeline.fold(frame);
+            long correlationId = CanonicalReply.correlationId(frame);
+            Pending request = pending.get(correlationId);
+            if (request == null) {
+                throw new Violation("answers", member + " replied to " + correlationId + ", which is not pending");
+            }
+            request.call.frames.add(frame);
+            if (!CanonicalReply.isPartial(frame)) {
+                pending.remove(correlationId);
+                request.listener.accept(request.call);
+            }
+        }
+
+        @Override
+        public void lose() {
+            connection = null;
+            member.connectedClients.remove(this);
+            links.remove(member);
+        }
+    }
+}
