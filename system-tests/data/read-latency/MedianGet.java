@@ -2,9 +2,12 @@ package latency;
 
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Prints the median time of single linearizable gets at the given endpoints, in microseconds. */
+/** {@code MedianGet ENDPOINTS FILE}: writes the median time of single linearizable gets, in microseconds. */
 public final class MedianGet {
     /** The client connects to the other members during its first reads. */
     private static final int WARM_UP_COUNT = 30;
@@ -14,7 +17,7 @@ public final class MedianGet {
 
     private MedianGet() {}
 
-    public static void main(String[] args) throws InterruptedException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         try (SteleClient client = SteleClient.connect(new ClientContext().endpoints(args[0]))) {
             long revision = client.kv().put("key", "value").join().header().revision();
             long[] timesNs = new long[COUNT];
@@ -29,7 +32,7 @@ public final class MedianGet {
                 }
             }
             Arrays.sort(timesNs);
-            System.out.println(timesNs[COUNT / 2] / 1000);
+            Files.writeString(Path.of(args[1]), Long.toString(timesNs[COUNT / 2] / 1000));
         }
     }
 }
