@@ -59,6 +59,15 @@ final class LiveDamageTest {
     }
 
     @Test
+    void shouldServeTheIntactCopyInTheKeyIndex() {
+        startFilled(3);
+        Member victim = cluster.leader();
+        assertEquals(VALUE, victim.getNow(KEY, false));
+        damage(victim);
+        assertEquals(VALUE, victim.getNow(KEY, false));
+    }
+
+    @Test
     void shouldFindUnreadDamageByScrubbing() {
         startFilled(3);
         Member victim = cluster.follower();
@@ -105,9 +114,10 @@ final class LiveDamageTest {
         assertEquals("ok", cluster.leader().putNow(KEY, VALUE));
     }
 
-    /** Flips a bit in the key or value of every version, after the member has served the key. */
+    /** Flips a bit in the key or value of every version, after the member has served the key from its pages. */
     private void damage(Member member) {
-        assertEquals(VALUE, member.getNow(KEY, false));
+        Reply.Range listed = (Reply.Range) member.ask(Request.range("a", "b")); // a get would fill the key index
+        assertEquals(VALUE, listed.pairs().get(0).value());
         String pages = new String(member.disk.bytes("pages"), StandardCharsets.ISO_8859_1);
         String version = KEY + VALUE;
         assertTrue(pages.contains(version));
