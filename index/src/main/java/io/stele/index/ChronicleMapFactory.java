@@ -14,10 +14,11 @@ final class ChronicleMapFactory {
     /** A segment is the unit of locking, sweeping and copying. One of this size takes a fraction of a millisecond. */
     private static final int SEGMENT_CHUNKS = 2048;
 
-    static final int SEGMENT_ENTRIES = SEGMENT_CHUNKS / 2;
+    /** Fills two thirds of a hash table of one page. Lookups wait for memory, so a larger table is slower. */
+    static final int SEGMENT_ENTRIES = SEGMENT_CHUNKS / 3;
 
     /** A segment's chunks, and an upper bound for its hash table, its free list and its share of the headers. */
-    static final int SEGMENT_BYTES = SEGMENT_CHUNKS * CHUNK_BYTES + 12 * 1024;
+    static final int SEGMENT_BYTES = SEGMENT_CHUNKS * CHUNK_BYTES + 8 * 1024;
 
     /** The most that Chronicle allows. */
     static final int SEGMENTS_MAX = 1 << 30;
