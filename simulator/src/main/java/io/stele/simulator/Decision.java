@@ -21,7 +21,8 @@ public enum Decision {
     BACKUP(17),
     PAGE_CACHE(18),
     IMAGE(19),
-    READ(20);
+    READ(20),
+    LENT_VALUES(21);
 
     /** Part of the hash input: changing it changes every run. */
     final long salt;

@@ -5,6 +5,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.IoReader;
+import io.stele.transport.client.LentValues;
 import io.stele.transport.codec.ProbeReplyDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
@@ -52,12 +53,23 @@ public final class ObservedLink extends ForwardingClientLink {
         return readers;
     }
 
+    /** A frame that the link does not take comes to {@link #send} next. */
     @Override
-    public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
+    public boolean trySend(long connectionId, DirectBuffer frame, int length, LentValues values) {
+        onOffered(connectionId, frame, 0);
+        return link.trySend(connectionId, frame, length, values);
+    }
+
+    private void onOffered(long connectionId, DirectBuffer buffer, int offset) {
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         if (begun.add(correlationId)) {
             listener.onAnswerBegun(correlationId, pressed.contains(connectionId));
         }
+    }
+
+    @Override
+    public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
+        onOffered(connectionId, buffer, offset);
         int result = link.send(connectionId, buffer, offset, length);
         if (result == SendResult.BACK_PRESSURED) {
             pressed.add(connectionId);

@@ -1,19 +1,23 @@
 package io.stele.machine.kv;
 
+import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.ExtentPlace;
 
 /**
  * Writes the pairs of one range. Of a value in an extent it finds only the place, if the reply
- * {@linkplain ReplyEncoder#lendBeyond lends} values. A range that is measured first finds each place only once.
+ * {@linkplain ReplyEncoder#allowLoan allows} that. A range that is measured first finds each place only once.
  */
 final class RangePairs {
     private final KeySpace space;
     private final RevisionView version = new RevisionView();
     private final ExtentPlace place = new ExtentPlace();
     private final FoundPlaces found;
+    private final MachineLimits limits;
+    private long extentBytes;
 
-    RangePairs(KeySpace space) {
+    RangePairs(KeySpace space, MachineLimits limits) {
+        this.limits = limits;
         this.space = space;
         found = new FoundPlaces(space.placeBuffers);
     }
@@ -31,6 +35,7 @@ final class RangePairs {
     /** Must precede the release of the range's revision, which keeps the extents. */
     void clear() {
         found.clear();
+        extentBytes = 0;
     }
 
     private void measure(long main, int sub, ReplyEncoder reply) {
@@ -66,6 +71,7 @@ final class RangePairs {
     }
 
     private boolean lend(long main, int sub, ReplyEncoder reply) {
-        return reply.tryLend(space.extents, place, version, main, sub);
+        extentBytes += place.length();
+        return extentBytes > limits.copiedValuesLength() && reply.tryLend(space.extents, place, version, main, sub);
     }
 }

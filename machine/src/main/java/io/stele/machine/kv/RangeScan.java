@@ -93,7 +93,7 @@ public final class RangeScan implements SlicedRead {
         this.sortBudget = sortBudget;
         cursor = new RowCursor(space);
         prefetcher = new RangePrefetcher(space);
-        pairs = new RangePairs(space);
+        pairs = new RangePairs(space, limits);
         counter = new RangeCounter(space, limits);
     }
 

@@ -98,7 +98,7 @@ public final class ReplyEncoder {
     final ReplyOutline sources = new ReplyOutline();
     final List<CutValues.Value> longValues = new ArrayList<>();
 
-    private int lendsBeyond = Integer.MAX_VALUE;
+    private boolean takesLoan;
     /** The values that the buffer lacks; null if it has all. */
     private ExtentLoan loan;
 
@@ -130,13 +130,13 @@ public final class ReplyEncoder {
         measured = null;
         sources.clear();
         longValues.clear();
-        lendsBeyond = Integer.MAX_VALUE;
+        takesLoan = false;
         loan = null;
     }
 
-    /** Until the next reset, a range may leave out the values that end beyond this offset: see {@link #loan}. */
-    public void lendBeyond(int offset) {
-        lendsBeyond = offset;
+    /** Until the next reset, a range may leave out long values: see {@link #loan}. */
+    public void allowLoan() {
+        takesLoan = true;
     }
 
     /** The extents that must be copied into the frame before a client gets it; null if the frame is complete. */
@@ -545,7 +545,7 @@ public final class ReplyEncoder {
     boolean tryLend(SharedExtents extents, ExtentPlace place, RevisionView head, long modRevision, int sub) {
         int offset = nextValueOffset(head.keyLength());
         int length = place.length() - head.slice.length();
-        if (offset + length <= lendsBeyond || !extents.canLend(place)) {
+        if (!takesLoan || !extents.canLend(place)) {
             return false;
         }
         loan = loan == null ? extents.newLoan(place) : loan;

@@ -24,6 +24,7 @@ public final class MachineLimits {
     private int sessionsMax = 1024;
     private long leasesMax = 4_000_000;
     private int wholeReplyLength = SLICE_LENGTH;
+    private int copiedValuesLength = 16 * 1024;
     private int sessionReplyLength = 64 * 1024 * 1024;
     private int scanRowsPerSlice = 4096;
     private int sortedRowsMax = 4 * 1024 * 1024;
@@ -58,6 +59,12 @@ public final class MachineLimits {
      */
     public MachineLimits leasesMax(long leases) {
         leasesMax = leases;
+        return this;
+    }
+
+    /** The bytes of long values that a range copies before it lends any, so that a short one costs no loan. */
+    public MachineLimits copiedValuesLength(int length) {
+        copiedValuesLength = length;
         return this;
     }
 
@@ -163,6 +170,10 @@ public final class MachineLimits {
 
     public long leasesMax() {
         return leasesMax;
+    }
+
+    public int copiedValuesLength() {
+        return copiedValuesLength;
     }
 
     public int wholeReplyLength() {

@@ -19,6 +19,7 @@ import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.agrona.concurrent.NanoClock;
 
@@ -229,6 +230,11 @@ public final class SimHost {
         SimHost clone = new SimHost(self, initialCluster, joining, new SimPeerNetwork(clock, SimPeerFaults.FAIR));
         clone.restore(image);
         return clone;
+    }
+
+    /** See {@link SimClientLink#copyLentValuesOn}. Lasts until the process ends. */
+    public void copyLentValuesOn(Executor executor) {
+        clients.copyLentValuesOn(executor);
     }
 
     /** See {@link SimClientLink#runIoThread}. */

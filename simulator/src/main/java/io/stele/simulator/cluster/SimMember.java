@@ -217,6 +217,7 @@ public final class SimMember {
         if (world.options.probesReads() && world.hasOneHistory()) {
             interleaved = new InterleavedReads(world, this, observers.observed.readers());
         }
+        host.copyLentValuesOn(new LateCopies(world, this));
         appendedPosition = -1;
         applied = node().machine().appliedIndex();
         machineSeen = node().machine();

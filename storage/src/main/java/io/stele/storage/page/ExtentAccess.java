@@ -18,7 +18,7 @@ public final class ExtentAccess {
         this.extents = extents;
         this.file = file;
         this.reader = reader;
-        verifier = new ExtentVerifier(file);
+        verifier = new ExtentVerifier(extents, file);
     }
 
     /** No extent that is freed from now on is reused before {@link #leave}. */
@@ -33,7 +33,7 @@ public final class ExtentAccess {
     /**
      * Copies the last {@code length} bytes of an extent, and verifies all of it. Returns false if the extent may have
      * moved, is not in the file yet, is not in the page cache or is damaged, or if the store is closed. The target's
-     * bytes are then undefined, and the node must do the read, by which it also finds any damage.
+     * bytes are then undefined, and the node must do the read. {@link SharedExtents#poll} throws after damage.
      */
     public boolean copy(ExtentPlace place, int length, MutableDirectBuffer target, int offset) {
         assert reader.isInside() : "the extent may have been reused";

@@ -76,11 +76,10 @@ public final class ExtentLoan implements AutoCloseable {
     }
 
     private boolean copyAll(MutableDirectBuffer target, int base) {
-        ExtentVerifier verifier = new ExtentVerifier(file);
+        ExtentVerifier verifier = new ExtentVerifier(extents, file);
         ExtentPlace place = new ExtentPlace();
         for (int i = 0; i < count; i++) {
             if (!verifier.copy(place.decode(parts, i * STRIDE), length(i), target, base + offset(i))) {
-                extents.onDamaged(place);
                 return false;
             }
         }

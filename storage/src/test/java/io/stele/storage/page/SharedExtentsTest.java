@@ -137,6 +137,7 @@ final class SharedExtentsTest {
         disk.flipBit("pages", (int) value.place.position + offset, 0);
         access.enter();
         assertFalse(value.isCopiedBy(access));
+        assertThrows(StorageException.class, extents::poll);
         assertFalse(value.lend().copyTo(new UnsafeBuffer(new byte[value.tail.length]), 0));
         assertEquals(
                 StorageException.Kind.CORRUPT,

@@ -435,6 +435,25 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return result;
     }
 
+    @Override
+    public boolean trySend(long connectionId, DirectBuffer frame, int length, LentValues values) {
+        Recipient connection = table.find(connectionId);
+        if (connection == null) {
+            return false;
+        }
+        Egress egress = connection.egress();
+        long before = egress.acceptedBytes();
+        if (!hasCapacity(egress.queuedBytes(), length + FrameDescriptor.LENGTH_LENGTH)
+                || !egress.appendLent(frame, length, values, view)) {
+            return false;
+        }
+        acceptedBytes += egress.acceptedBytes() - before;
+        if (egress.markDirty()) {
+            dirty.add(connection);
+        }
+        return true;
+    }
+
     /** For network threads: returns and clears whether the node waits for other connections' queues to drain. */
     boolean takeSharedLimitReached() {
         return isSharedLimitReached.get() && isSharedLimitReached.getAndSet(false);

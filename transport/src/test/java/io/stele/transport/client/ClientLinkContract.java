@@ -1,6 +1,8 @@
 package io.stele.transport.client;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.transport.ReplySplitter;
@@ -9,9 +11,11 @@ import io.stele.transport.SendResult;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,6 +134,65 @@ abstract class ClientLinkContract {
             pollUntil(() -> recorder.correlationIds.size() >= expected);
             assertEquals(expected, recorder.correlationIds.size());
         }
+    }
+
+    /** Two values, of which each byte is a 7. */
+    record Sevens(boolean isIntact, AtomicBoolean isClosed) implements LentValues {
+        @Override
+        public int count() {
+            return 2;
+        }
+
+        @Override
+        public int offset(int index) {
+            return 200 + 300 * index;
+        }
+
+        @Override
+        public int length(int index) {
+            return 100;
+        }
+
+        @Override
+        public boolean copyTo(MutableDirectBuffer frame, int frameOffset) {
+            for (int i = 0; i < count(); i++) {
+                frame.setMemory(frameOffset + offset(i), length(i), (byte) 7);
+            }
+            return isIntact;
+        }
+
+        @Override
+        public void close() {
+            isClosed.set(true);
+        }
+    }
+
+    @Test
+    void shouldCopyLentValuesBeforeTheClientReadsAndSendNothingAfterAFailedCopy() {
+        Peer peer = connect();
+        pollUntil(() -> recorder.connected.size() == 1);
+        long id = recorder.connected.get(0);
+        UnsafeBuffer frame = new UnsafeBuffer(new byte[1000]);
+        frame.setMemory(0, frame.capacity(), (byte) 1);
+        Requests.txnReply(frame, 0, 2, 0);
+        Sevens intact = new Sevens(true, new AtomicBoolean());
+        reply(id, 1, 10);
+        assertTrue(link().trySend(id, frame, frame.capacity(), intact));
+        reply(id, 3, 10);
+        link().flush();
+        pollUntil(intact.isClosed::get);
+        intact.copyTo(frame, 0);
+        assertEquals(1, received(peer));
+        assertArrayEquals(frame.byteArray(), peer.receive());
+        assertEquals(3, received(peer));
+
+        Sevens damaged = new Sevens(false, new AtomicBoolean());
+        assertTrue(link().trySend(id, frame, frame.capacity(), damaged));
+        reply(id, 4, 10);
+        link().flush();
+        pollUntil(() -> damaged.isClosed.get() && recorder.disconnected.contains(id));
+        assertNull(peer.receive());
+        assertEquals(GoodbyeReason.CLOSING, peer.reason());
     }
 
     @Test

@@ -175,7 +175,7 @@ final class LongReplies {
     void read(Envelope request, long nowNs) {
         ReplyPace pace = paceOf(request);
         Reads reads = state.machine().reads();
-        ReplyEncoder slice = beginSlice(request.connectionId(), pace, SHORT_LENGTH_MAX);
+        ReplyEncoder slice = beginSlice(request.connectionId(), pace);
         SlicedRead rest = reads.read(
                 request.principal(),
                 request.buffer(),
@@ -401,7 +401,7 @@ final class LongReplies {
         if (!reply.source().fetch(reply.fetch, bytes)) {
             return reply.fetch.isWaiting() ? 1 : 0; // a probe that has missed took time too
         }
-        ReplyEncoder slice = beginSlice(reply.recipient.connectionId(), reply.recipient.pace(), 0);
+        ReplyEncoder slice = beginSlice(reply.recipient.connectionId(), reply.recipient.pace());
         boolean hasMore = reply.source().next(slice, bytes) || reply.continuesAfterValues();
         long grownBytes = countSortedRows();
         reply.sortedBytes += grownBytes;
@@ -422,15 +422,12 @@ final class LongReplies {
         return 1;
     }
 
-    /**
-     * Lends the values beyond {@code copiedLength}, so that a short reply costs no loan. A frame that may be cut, or
-     * that no I/O thread sends, needs its values here.
-     */
-    private ReplyEncoder beginSlice(long connectionId, ReplyPace pace, int copiedLength) {
+    /** A frame that may be cut, or that no I/O thread sends, needs its values here. */
+    private ReplyEncoder beginSlice(long connectionId, ReplyPace pace) {
         ReplyEncoder slice = responder.beginReply();
         boolean mayBeCut = pace != null && pace.frameLength() != ReplyPace.ANY_LENGTH;
         if (!mayBeCut && !PeerConnections.isPeer(connectionId) && connectionId != PeerConnections.INTERNAL) {
-            slice.lendBeyond(copiedLength);
+            slice.allowLoan();
         }
         return slice;
     }

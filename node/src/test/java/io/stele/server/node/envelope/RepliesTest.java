@@ -8,9 +8,11 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.LentValues;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,49 @@ final class RepliesTest {
 
         @Override
         public void close() {}
+    }
+
+    private record Values(boolean isIntact, List<String> calls) implements LentValues {
+        @Override
+        public int count() {
+            return 1;
+        }
+
+        @Override
+        public int offset(int index) {
+            return 50;
+        }
+
+        @Override
+        public int length(int index) {
+            return 50;
+        }
+
+        @Override
+        public boolean copyTo(MutableDirectBuffer buffer, int frameOffset) {
+            calls.add("copy");
+            return isIntact;
+        }
+
+        @Override
+        public void close() {
+            calls.add("close");
+        }
+    }
+
+    @Test
+    void shouldReturnLentValuesBeforeAFrameWaitsAndSendNothingAfterAFailedCopy() {
+        List<String> calls = new ArrayList<>();
+        link.slow.add(1);
+        replies.send(1, frame, 100, new Values(true, calls));
+        replies.send(2, frame, 100, new Values(false, calls));
+        replies.send(2, frame, 0, 5);
+        replies.retry();
+
+        assertEquals(List.of("copy", "close", "copy", "close"), calls);
+        assertEquals(100, replies.waitingBytes());
+        assertEquals(0, link.sent);
+        assertEquals(List.of(2L), link.closed);
     }
 
     @Test

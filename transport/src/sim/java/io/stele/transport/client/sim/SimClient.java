@@ -11,6 +11,9 @@ public final class SimClient {
     private final long connectionId;
     private final ArrayDeque<byte[]> received = new ArrayDeque<>();
     final ArrayDeque<byte[]> unflushed = new ArrayDeque<>();
+    /** The frames that lack their lent values. */
+    final ArrayDeque<byte[]> unfilled = new ArrayDeque<>();
+
     final SimClientLink.ServerEnd serverEnd;
     long queuedBytes;
     int inFlightCount;
@@ -47,7 +50,7 @@ public final class SimClient {
 
     /** The next reply frame, or null if none is available. */
     public byte[] receive() {
-        byte[] frame = received.poll();
+        byte[] frame = unfilled.contains(received.peek()) ? null : received.poll();
         if (frame != null) {
             queuedBytes -= frame.length;
         }

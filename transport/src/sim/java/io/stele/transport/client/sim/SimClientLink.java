@@ -8,10 +8,12 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.IoReader;
+import io.stele.transport.client.LentValues;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -45,6 +47,7 @@ public final class SimClientLink implements ClientLink {
     private final ArrayDeque<Event> forNode = new ArrayDeque<>();
 
     private IoReader reader = IoReader.NONE;
+    private Executor copies = Runnable::run;
     private boolean isTurnDue;
     private boolean isInTurn;
     private boolean isNodeWoken;
@@ -165,6 +168,31 @@ public final class SimClientLink implements ClientLink {
             client.inFlightCount--;
         }
         return SendResult.QUEUED;
+    }
+
+    /** Sets when the I/O thread copies {@link LentValues}; by default at once. Later frames wait behind theirs. */
+    public void copyLentValuesOn(Executor executor) {
+        copies = executor;
+    }
+
+    @Override
+    public boolean trySend(long connectionId, DirectBuffer buffer, int length, LentValues values) {
+        if (send(connectionId, buffer, 0, length) != SendResult.QUEUED) {
+            return false;
+        }
+        SimClient client = clients.get(connectionId);
+        byte[] frame = client.unflushed.getLast();
+        client.unfilled.add(frame);
+        copies.execute(() -> {
+            try (values) {
+                if (values.copyTo(new UnsafeBuffer(frame), 0)) {
+                    client.unfilled.remove(frame);
+                } else {
+                    close(connectionId, GoodbyeReason.CLOSING.value(), LentValues.FAILURE);
+                }
+            }
+        });
+        return true;
     }
 
     @Override
