@@ -41,7 +41,10 @@ public interface ClientView {
      *
      * <p>The client may not wait for work that registers after the close has begun. So a recipe registers first, and
      * then acquires nothing if {@link #isClosed} is true.
+     *
+     * @deprecated Internal to the recipes. Finish your own work before you close the client.
      */
+    @Deprecated
     default void beforeClose(Runnable stop, CompletableFuture<?> finished) {
         lease().owner().releases.add(stop, finished);
     }
@@ -51,7 +54,12 @@ public interface ClientView {
         return lease().owner().requestTimeout();
     }
 
-    /** For recipes: the client's clock, timers and background threads. */
+    /**
+     * For recipes: the client's clock, timers and background threads.
+     *
+     * @deprecated Internal to the recipes. Use an executor of your own.
+     */
+    @Deprecated
     default Scheduler scheduler() {
         return lease().owner().scheduler();
     }

@@ -321,6 +321,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // the client's own classes use it
     public Scheduler scheduler() {
         return context.scheduler;
     }

@@ -74,7 +74,12 @@ public final class Watch implements AutoCloseable {
         return created;
     }
 
-    /** Whether the caller is the thread that delivers this watch's events, and so must not wait for them. */
+    /**
+     * Whether the caller is the thread that delivers this watch's events, and so must not wait for them.
+     *
+     * @deprecated Internal to the recipes.
+     */
+    @Deprecated
     public boolean inListenerThread() {
         return client.inOwnThread();
     }
@@ -108,7 +113,10 @@ public final class Watch implements AutoCloseable {
     /**
      * Whether {@link #requestProgress} may report an old revision although the watch has caught up. That is so on etcd,
      * which does not answer every progress request, and whose older releases can answer before they send the events.
+     *
+     * @deprecated Internal to the recipes.
      */
+    @Deprecated
     public boolean mayUnderstateProgress() {
         return isOnEtcd;
     }

@@ -57,7 +57,7 @@ final class Acquisition<R> {
         this.mayRetry = mayRetry;
         this.steps = steps;
         this.empty = empty;
-        scheduler = client.scheduler();
+        scheduler = Internals.scheduler(client);
     }
 
     /** A call that waits until it succeeds, fails or is cancelled. */
@@ -93,7 +93,7 @@ final class Acquisition<R> {
                 var unusedUndo = attempt.abandon();
             }
         });
-        client.beforeClose(() -> result.completeExceptionally(Failures.clientClosed()), over);
+        Internals.beforeClose(client, () -> result.completeExceptionally(Failures.clientClosed()), over);
         run();
         return result;
     }

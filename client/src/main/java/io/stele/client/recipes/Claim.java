@@ -341,7 +341,7 @@ final class Claim {
             } else if (failure == null) {
                 var unusedLoss = onKeyGone();
             } else if (Failures.isUnavailable(failure) && !hasEnded) {
-                client.scheduler().after(REREAD_NS, this::rereadKey);
+                Internals.scheduler(client).after(REREAD_NS, this::rereadKey);
             } else {
                 fail(failure);
             }
@@ -378,7 +378,7 @@ final class Claim {
             losers = List.copyOf(shares);
         }
         ended.complete(null);
-        client.scheduler().fail(placed, cause);
+        Internals.scheduler(client).fail(placed, cause);
         losers.forEach(share -> share.onLost(why, cause));
     }
 
@@ -426,7 +426,7 @@ final class Claim {
         if (earlier != null) {
             return earlier.isCompletedExceptionally() && revision != 0 ? delete() : earlier.copy();
         }
-        client.beforeClose(() -> {}, over);
+        Internals.beforeClose(client, () -> {}, over);
         if (granted != null) {
             granted.cancel(false);
         }

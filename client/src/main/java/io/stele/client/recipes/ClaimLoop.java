@@ -60,14 +60,14 @@ final class ClaimLoop {
         this.handover = handover;
         this.client = client;
         this.requests = requests;
-        scheduler = client.scheduler();
+        scheduler = Internals.scheduler(client);
         nextWarningNs = scheduler.nanoTime();
         this.subject = subject;
         this.round = round;
     }
 
     void start() {
-        client.beforeClose(this::stop, finished);
+        Internals.beforeClose(client, this::stop, finished);
         scheduler.execute(this::open);
     }
 

@@ -38,7 +38,7 @@ final class Cleanup<T> {
         this.client = client;
         this.retry = retry;
         this.mayRetry = mayRetry;
-        client.beforeClose(() -> {}, over);
+        Internals.beforeClose(client, () -> {}, over);
         send(request);
     }
 
@@ -67,7 +67,7 @@ final class Cleanup<T> {
             if (failure == null || !mayRetry.test(failure) || client.isClosed()) {
                 over.complete(null);
             } else {
-                client.scheduler().after(RETRY_NS, () -> send(retry));
+                Internals.scheduler(client).after(RETRY_NS, () -> send(retry));
             }
             Failures.settle(first, result, failure);
         });

@@ -27,7 +27,7 @@ public final class Discovery implements AutoCloseable {
         String prefix = service + "/";
         prefixLength = Bytes.of(prefix).length();
         this.listener = listener;
-        notifications = new Notifications(client.scheduler(), "the discovery of " + service);
+        notifications = new Notifications(Internals.scheduler(client), "the discovery of " + service);
         synchronized (this) {
             cache = PrefixCache.start(client, prefix, event -> onChange());
         }

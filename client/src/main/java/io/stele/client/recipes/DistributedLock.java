@@ -41,7 +41,7 @@ public final class DistributedLock implements Lock {
     /** A lock on an existing session. It cannot be acquired once that session has ended. */
     public DistributedLock(LeaseSession session, String name) {
         this.name = name;
-        scheduler = session.client().scheduler();
+        scheduler = Internals.scheduler(session.client());
         acquirer = timeout -> ownMutex(session, name).tryLock(timeout);
     }
 
@@ -52,7 +52,7 @@ public final class DistributedLock implements Lock {
     public DistributedLock(ClientView client, String name, Duration ttl) {
         this.name = name;
         DistributedSemaphore semaphore = new DistributedSemaphore(client, name, 1, ttl);
-        scheduler = client.scheduler();
+        scheduler = Internals.scheduler(client);
         acquirer = semaphore::tryHold;
     }
 

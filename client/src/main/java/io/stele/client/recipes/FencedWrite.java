@@ -34,7 +34,8 @@ final class FencedWrite<T> {
     private FencedWrite(ClientView client, Function<Copy, CompletableFuture<T>> write) {
         this.client = client;
         this.write = write;
-        deadlineNs = client.scheduler().nanoTime() + client.requestTimeout().toNanos();
+        deadlineNs =
+                Internals.scheduler(client).nanoTime() + client.requestTimeout().toNanos();
         restoreCount = client.restoreCount();
     }
 
@@ -70,9 +71,9 @@ final class FencedWrite<T> {
                 || lost.code() != ErrorCode.UNAVAILABLE) {
             return CompletableFuture.failedFuture(failure);
         }
-        long pauseNs = client.scheduler().random(0, PAUSE_MIN_NS << Math.min(failureCount++, DOUBLINGS_MAX));
+        long pauseNs = Internals.scheduler(client).random(0, PAUSE_MIN_NS << Math.min(failureCount++, DOUBLINGS_MAX));
         // The read waits for a new connection, which shows whether the cluster was restored.
-        return client.scheduler()
+        return Internals.scheduler(client)
                 .delay(pauseNs)
                 .thenCompose(passed -> Unblocked.call(
                         () -> client.lease().withTimeout(remaining(lost)).timeToLive(0, false)))
@@ -82,7 +83,7 @@ final class FencedWrite<T> {
     }
 
     private Duration remaining(UnknownOutcomeException lost) {
-        long remainingNs = deadlineNs - client.scheduler().nanoTime();
+        long remainingNs = deadlineNs - Internals.scheduler(client).nanoTime();
         if (remainingNs <= 0 || restoreCount != client.restoreCount()) {
             throw lost;
         }

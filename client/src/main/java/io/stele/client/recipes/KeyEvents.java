@@ -48,7 +48,7 @@ final class KeyEvents {
         CompletableFuture<Boolean> happened = new CompletableFuture<>();
         return watchUntil(happened, client, key, options, events -> {
             if (events.stream().anyMatch(isAwaited)) {
-                client.scheduler().complete(happened, true); // stages may block, and this is the watch thread
+                Internals.scheduler(client).complete(happened, true); // stages may block, and this is the watch thread
             }
         });
     }
@@ -67,11 +67,11 @@ final class KeyEvents {
                         cancelTimer.get().run();
                     }
                 } else if (standing.add(event.pair().key()) && standing.size() == 1) {
-                    cancelTimer.set(client.scheduler().schedule(() -> happened.complete(true), durationNs));
+                    cancelTimer.set(Internals.scheduler(client).schedule(() -> happened.complete(true), durationNs));
                 }
             }
             if (standing.size() > STANDING_MAX) {
-                client.scheduler().complete(happened, true);
+                Internals.scheduler(client).complete(happened, true);
             }
         });
     }
@@ -108,9 +108,9 @@ final class KeyEvents {
             @Override
             public void onEnd(WatchEnd end) {
                 if (end.cause() == WatchEnd.Cause.COMPACTED) {
-                    client.scheduler().complete(happened, false);
+                    Internals.scheduler(client).complete(happened, false);
                 } else if (!happened.isDone()) {
-                    client.scheduler().fail(happened, end.toException());
+                    Internals.scheduler(client).fail(happened, end.toException());
                 }
             }
         };
@@ -131,14 +131,14 @@ final class KeyEvents {
             Bytes key,
             Watch watch,
             AtomicBoolean isDisconnected) {
-        client.scheduler().after(POLL_NS, () -> {
+        Internals.scheduler(client).after(POLL_NS, () -> {
             if (isDisconnected.get() && !happened.isDone()) {
                 var unused = Unblocked.call(() -> client.kv().get(key, GetOptions.DEFAULT.withCountOnly()))
                         .whenComplete((found, failure) -> {
                             if (failure == null
                                     && isDisconnected.get()
                                     && found.header().revision() >= watch.nextRevision()) {
-                                client.scheduler().complete(happened, false);
+                                Internals.scheduler(client).complete(happened, false);
                             } else {
                                 poll(happened, client, key, watch, isDisconnected);
                             }

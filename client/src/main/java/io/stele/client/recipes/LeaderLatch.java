@@ -79,7 +79,7 @@ public final class LeaderLatch implements AutoCloseable {
 
         private void endOnTime() {
             if (isValid()) {
-                tick = claim.client().scheduler().delay(Math.min(leftNs(), marginNs));
+                tick = Internals.scheduler(claim.client()).delay(Math.min(leftNs(), marginNs));
                 var unused = tick.thenRun(this::endOnTime);
                 if (end.isDone()) {
                     tick.cancel(false);
@@ -106,12 +106,12 @@ public final class LeaderLatch implements AutoCloseable {
         this.listener = Objects.requireNonNull(listener);
         queue = new WaitQueue(client, Bytes.of(name + "/"));
         ClaimRequest request = ClaimRequest.inQueue(client, LeaseSession.seconds(ttl), queue.prefix(), Bytes.of(id));
-        notifications = new Notifications(client.scheduler(), "the leader latch " + name);
+        notifications = new Notifications(Internals.scheduler(client), "the leader latch " + name);
         loop = new ClaimLoop(
                 client, "the leader latch " + name, () -> request, ClaimLoop.Handover.RELEASE, this::campaign);
         ttlNs = ttl.toNanos();
         restoreCount = client.restoreCount();
-        restoredNs = client.scheduler().nanoTime() - ttlNs;
+        restoredNs = Internals.scheduler(client).nanoTime() - ttlNs;
     }
 
     /**
@@ -181,7 +181,8 @@ public final class LeaderLatch implements AutoCloseable {
 
     private CompletableFuture<?> campaign(Share share, CompletableFuture<String> end) {
         Attempt attempt = new Attempt();
-        CompletableFuture<Void> won = attempt.await(() -> client.scheduler().delay(quietNs()))
+        CompletableFuture<Void> won = attempt.await(
+                        () -> Internals.scheduler(client).delay(quietNs()))
                 .thenCompose(passed -> queue.awaitTurn(attempt, share.claim));
         var unused = end.thenRun(() -> {
             attempt.stopWaiting();
@@ -195,9 +196,9 @@ public final class LeaderLatch implements AutoCloseable {
         long count = client.restoreCount();
         if (count != restoreCount) {
             restoreCount = count;
-            restoredNs = client.scheduler().nanoTime();
+            restoredNs = Internals.scheduler(client).nanoTime();
         }
-        return Math.max(0, restoredNs + ttlNs - client.scheduler().nanoTime());
+        return Math.max(0, restoredNs + ttlNs - Internals.scheduler(client).nanoTime());
     }
 
     private CompletableFuture<?> lead(Term granted) {

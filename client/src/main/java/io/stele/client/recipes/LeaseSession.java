@@ -46,7 +46,7 @@ public final class LeaseSession implements AutoCloseable {
     private void end(String why) {
         ended.complete(why);
         claims.end(why);
-        List.copyOf(waits).forEach(client.scheduler()::execute);
+        List.copyOf(waits).forEach(Internals.scheduler(client)::execute);
     }
 
     void failOnEnd(CompletableFuture<?> result) {
@@ -108,7 +108,7 @@ public final class LeaseSession implements AutoCloseable {
                         session.close();
                     }
                 });
-        client.beforeClose(() -> opened.completeExceptionally(Failures.clientClosed()), handled);
+        Internals.beforeClose(client, () -> opened.completeExceptionally(Failures.clientClosed()), handled);
         registered.complete(null);
         return opened;
     }
@@ -153,8 +153,8 @@ public final class LeaseSession implements AutoCloseable {
     public void orphan() {
         keeping.close();
         Runnable expire = () -> end("the session was orphaned");
-        client.scheduler().unlessDone(ended, keeping.remaining().toNanos(), expire);
-        client.beforeClose(expire, ended);
+        Internals.scheduler(client).unlessDone(ended, keeping.remaining().toNanos(), expire);
+        Internals.beforeClose(client, expire, ended);
     }
 
     /**

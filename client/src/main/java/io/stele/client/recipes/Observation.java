@@ -50,7 +50,7 @@ public final class Observation implements AutoCloseable, WatchListener {
         client.kv().get(prefix, GetOptions.DEFAULT.withPrefix()).whenComplete((found, failure) -> {
             if (found != null) {
                 // Not on this thread: the listener may block, and would then wait for its own thread.
-                client.scheduler().execute(() -> begin(found, restoreCount));
+                Internals.scheduler(client).execute(() -> begin(found, restoreCount));
             } else if (!isEnd(failure)) {
                 readLater(failure.getMessage());
             }
@@ -62,7 +62,7 @@ public final class Observation implements AutoCloseable, WatchListener {
             isFailing = true;
             LOG.log(System.Logger.Level.WARNING, "cannot observe election {0}, retrying: {1}", prefix, error);
         }
-        client.scheduler().after(PAUSE_NS, this::read);
+        Internals.scheduler(client).after(PAUSE_NS, this::read);
     }
 
     /** Whether the client was closed. */
@@ -92,10 +92,16 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
         if (restoreCount != client.restoreCount()) { // the candidates may predate the restore
             watch.close();
-            client.scheduler().execute(this::read);
+            Internals.scheduler(client).execute(this::read);
         }
     }
 
+    /**
+     * Called by the observation's own watch.
+     *
+     * @deprecated An application must not call it.
+     */
+    @Deprecated
     @Override
     public synchronized void onEvents(WatchEvents events) {
         for (WatchEvent event : events.events()) {
@@ -109,11 +115,23 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
     }
 
+    /**
+     * Called by the observation's own watch.
+     *
+     * @deprecated An application must not call it.
+     */
+    @Deprecated
     @Override
     public synchronized void onCreated(long revision) {
         isFailing = false;
     }
 
+    /**
+     * Called by the observation's own watch.
+     *
+     * @deprecated An application must not call it.
+     */
+    @Deprecated
     @Override
     public void onEnd(WatchEnd end) {
         switch (end.cause()) {

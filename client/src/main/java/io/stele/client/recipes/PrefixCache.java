@@ -94,7 +94,7 @@ public final class PrefixCache implements AutoCloseable {
         this.client = client;
         this.prefix = Bytes.of(prefix);
         this.listener = listener;
-        staleness = new Staleness(client.scheduler(), "the cache of prefix " + prefix);
+        staleness = new Staleness(Internals.scheduler(client), "the cache of prefix " + prefix);
         GetOptions all = GetOptions.DEFAULT.withPrefix();
         reads = new PrefixReads(
                 client, this.prefix, selector == null ? all : all.withSelector(selector), selector != null);
@@ -140,7 +140,7 @@ public final class PrefixCache implements AutoCloseable {
      */
     public static PrefixCache start(ClientView client, String prefix, Consumer<WatchEvent> listener) {
         PrefixCache cache = new PrefixCache(client, prefix, listener, null, WatchOptions.DEFAULT);
-        client.scheduler().execute(cache::reload);
+        Internals.scheduler(client).execute(cache::reload);
         return cache;
     }
 
@@ -236,14 +236,14 @@ public final class PrefixCache implements AutoCloseable {
 
     /** A listener may hold the watch up, and may be the caller, so the store is the second source. */
     private void awaitWrite(long written) {
-        long startNs = client.scheduler().nanoTime();
+        long startNs = Internals.scheduler(client).nanoTime();
         CompletableFuture<Void> reached = waitFor(written, true);
         if (!inUpdatingThread()) {
             writes.await(reached, WATCH_WAIT);
         }
         while (!reached.isDone()
                 && lacks(written)
-                && client.scheduler().nanoTime() - startNs
+                && Internals.scheduler(client).nanoTime() - startNs
                         < (isStale() ? STALE_WAIT_NS : client.requestTimeout().toNanos())) {
             readStore(reads::update);
             writes.await(reached, WATCH_WAIT);
@@ -275,7 +275,7 @@ public final class PrefixCache implements AutoCloseable {
         Waiter waiter = new Waiter(wanted, count, new GuardedFuture<>(this::inUpdatingThread), isReader);
         waiters.add(waiter);
         var unused = waiter.reached.whenComplete((done, failure) -> waiters.remove(waiter));
-        if (isReader && watch != null && !watch.mayUnderstateProgress()) {
+        if (isReader && watch != null && !Internals.mayUnderstateProgress(watch)) {
             watch.requestProgress(); // the write may have changed no cached key
         }
         if (!isPolling) {
@@ -287,12 +287,12 @@ public final class PrefixCache implements AutoCloseable {
 
     private boolean inUpdatingThread() {
         Watch current = watch;
-        return Thread.currentThread().equals(lister) || (current != null && current.inListenerThread());
+        return Thread.currentThread().equals(lister) || (current != null && Internals.inListenerThread(current));
     }
 
     /** A revision that changed no cached key brings no event, so ask the server how far the watch is. */
     private void pollProgress(long delayNs) {
-        client.scheduler().after(delayNs, () -> {
+        Internals.scheduler(client).after(delayNs, () -> {
             if (client.isClosed()) { // a blocked listener would keep the watch from reporting it
                 close();
             }
@@ -301,8 +301,8 @@ public final class PrefixCache implements AutoCloseable {
                 if (isPolling) {
                     if (watch != null) {
                         watch.requestProgress();
-                        if (delayNs >= WATCH_WAIT.toNanos() && watch.mayUnderstateProgress()) {
-                            client.scheduler().execute(() -> readStore(reads::confirm));
+                        if (delayNs >= WATCH_WAIT.toNanos() && Internals.mayUnderstateProgress(watch)) {
+                            Internals.scheduler(client).execute(() -> readStore(reads::confirm));
                         }
                     }
                     pollProgress(Math.min(RETRY_NS, 2 * delayNs));
@@ -345,7 +345,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private void failWaiters(Throwable cause) {
-        waiters.forEach(waiter -> client.scheduler().fail(waiter.reached, cause));
+        waiters.forEach(waiter -> Internals.scheduler(client).fail(waiter.reached, cause));
     }
 
     private void requireOpen() {
@@ -388,7 +388,7 @@ public final class PrefixCache implements AutoCloseable {
                             }
                             return follow() ? CompletableFuture.completedFuture(null) : load();
                         },
-                        client.scheduler());
+                        Internals.scheduler(client));
     }
 
     /** The revisions of writes before a restore mean nothing after it. */
@@ -435,7 +435,7 @@ public final class PrefixCache implements AutoCloseable {
 
     /** A denial usually lasts, and is audited. So its pause grows, but a waiter cuts it short. */
     private void reloadAfter(long pauseNs) {
-        client.scheduler().after(RETRY_NS, () -> {
+        Internals.scheduler(client).after(RETRY_NS, () -> {
             if (pauseNs > RETRY_NS && waiters.isEmpty() && !isClosed()) {
                 reloadAfter(pauseNs - RETRY_NS);
             } else {
@@ -475,7 +475,7 @@ public final class PrefixCache implements AutoCloseable {
                     if (failure == null) {
                         staleness.end(outage);
                     } else {
-                        client.scheduler().after(RETRY_NS, () -> catchUp(outage));
+                        Internals.scheduler(client).after(RETRY_NS, () -> catchUp(outage));
                     }
                 });
     }
@@ -498,7 +498,7 @@ public final class PrefixCache implements AutoCloseable {
         staleness.lacksOwnWrite(reached < missedRevision);
         for (Waiter waiter : List.copyOf(waiters)) {
             if (waiter.restoreCount < restoreCount && waiters.remove(waiter)) {
-                client.scheduler()
+                Internals.scheduler(client)
                         .fail(
                                 waiter.reached,
                                 new SteleException(
@@ -510,7 +510,7 @@ public final class PrefixCache implements AutoCloseable {
                 if (waiter.isReader) {
                     waiter.reached.complete(null);
                 } else {
-                    client.scheduler().complete(waiter.reached, null);
+                    Internals.scheduler(client).complete(waiter.reached, null);
                 }
             }
         }
@@ -558,7 +558,7 @@ public final class PrefixCache implements AutoCloseable {
         @Override
         public void onReconnected() {
             long ended = outage;
-            client.scheduler().execute(() -> catchUp(ended));
+            Internals.scheduler(client).execute(() -> catchUp(ended));
         }
 
         @Override
@@ -583,7 +583,7 @@ public final class PrefixCache implements AutoCloseable {
 
             staleness.begin();
             switch (end.cause()) {
-                case COMPACTED -> client.scheduler().execute(PrefixCache.this::reload);
+                case COMPACTED -> Internals.scheduler(client).execute(PrefixCache.this::reload);
                 case REFUSED -> reloadLater(end.toException());
                 case CANCELED, CLOSED -> close();
             }

@@ -40,12 +40,13 @@ record PrefixReads(ClientView client, Bytes prefix, GetOptions options, boolean 
                                             known.next(tree, newer.header().revision()))
                                     : listAgain(known);
                         },
-                        client.scheduler());
+                        Internals.scheduler(client));
     }
 
     private CompletableFuture<Version> listAgain(Version known) {
         return list().thenApplyAsync(
-                        all -> known.next(PairTree.of(all.pairs()), all.header().revision()), client.scheduler());
+                        all -> known.next(PairTree.of(all.pairs()), all.header().revision()),
+                        Internals.scheduler(client));
     }
 
     private GetOptions newerThan(Version known) {

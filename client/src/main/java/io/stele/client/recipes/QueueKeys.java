@@ -61,7 +61,7 @@ final class QueueKeys {
     }
 
     Bytes newItem(int priority, long revision, long count) {
-        long random = client.scheduler().random(0, Long.MAX_VALUE);
+        long random = Internals.scheduler(client).random(0, Long.MAX_VALUE);
         return prefix.plus(String.format(Locale.ROOT, "%05d/~%016x-%012x-%x", priority, revision, count, random));
     }
 

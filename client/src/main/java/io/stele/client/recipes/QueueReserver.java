@@ -46,7 +46,7 @@ final class QueueReserver {
     QueueReserver(QueueKeys keys) {
         this.keys = keys;
         client = keys.client;
-        idle = new Turns(client.scheduler(), 1);
+        idle = new Turns(Internals.scheduler(client), 1);
     }
 
     CompletableFuture<ReservedItem> reserve(Attempt attempt, long ttl) {
@@ -85,7 +85,7 @@ final class QueueReserver {
             return false;
         }
         Offer current = new Offer(head.tickets().get(0), head.free().get(0).key());
-        long nowNs = client.scheduler().nanoTime();
+        long nowNs = Internals.scheduler(client).nanoTime();
         boolean isStalled = current.equals(offer) && nowNs - offeredNs >= STALL_NS;
         if (isStalled || !current.equals(offer)) {
             offer = current;
@@ -166,7 +166,7 @@ final class QueueReserver {
                     ? keys.arrival(head, 0)
                     : KeyEvents.any(List.of(
                             KeyEvents.deletion(client, head.tickets().get(rank - 1), head.revision() + 1),
-                            client.scheduler().delay(STALL_NS + rank * CHECK_STEP_NS)));
+                            Internals.scheduler(client).delay(STALL_NS + rank * CHECK_STEP_NS)));
         }
 
         /** Reserves the item, or else makes sure of a ticket and returns null. */

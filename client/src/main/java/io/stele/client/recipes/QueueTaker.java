@@ -50,8 +50,8 @@ final class QueueTaker {
     QueueTaker(QueueKeys keys) {
         this.keys = keys;
         client = keys.client;
-        idle = new Turns(client.scheduler(), 1);
-        removals = new Turns(client.scheduler(), CANDIDATES_MAX / 2);
+        idle = new Turns(Internals.scheduler(client), 1);
+        removals = new Turns(Internals.scheduler(client), CANDIDATES_MAX / 2);
     }
 
     static boolean mayRetry(Throwable failure) {
@@ -82,7 +82,7 @@ final class QueueTaker {
 
     /** A call that has backed off takes a last look at its timeout, because it may have left an item. */
     private CompletableFuture<Boolean> awaitArrival(Attempt attempt, Head head) {
-        long stayNs = client.scheduler().random(0, backoffNs.get() + 1);
+        long stayNs = Internals.scheduler(client).random(0, backoffNs.get() + 1);
         return attempt.await(() -> keys.arrival(head, stayNs))
                 .exceptionallyCompose(failure -> stayNs > 0 && attempt.isStopped()
                         ? CompletableFuture.completedFuture(false)
@@ -98,7 +98,7 @@ final class QueueTaker {
     }
 
     private CompletableFuture<Round> round(Attempt attempt) {
-        long startNs = client.scheduler().nanoTime();
+        long startNs = Internals.scheduler(client).nanoTime();
         attempt.requireActive();
         int count = Math.min(candidateCount.get(), candidateLimit);
         return keys.read(count).thenCompose(head -> {
@@ -120,7 +120,7 @@ final class QueueTaker {
                     .thenApply(item -> {
                         boolean wasAlone = item != null && item.key().equals(first.key());
                         candidateCount.updateAndGet(last -> wasAlone ? Math.max(1, last / 2) : CANDIDATES_MAX);
-                        adaptBackoff(item != null, client.scheduler().nanoTime() - startNs);
+                        adaptBackoff(item != null, Internals.scheduler(client).nanoTime() - startNs);
                         return new Round(head, item);
                     });
         });

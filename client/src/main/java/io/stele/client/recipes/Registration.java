@@ -81,7 +81,7 @@ public final class Registration implements AutoCloseable {
         written = new CompletableFuture<>();
         var unused = written.handle(
                 (done, failure) -> failure == null ? earlier.complete(null) : earlier.completeExceptionally(failure));
-        client.scheduler().complete(outdated, null);
+        Internals.scheduler(client).complete(outdated, null);
         if (loop.finished().isDone()) {
             failPending();
         }
@@ -96,7 +96,7 @@ public final class Registration implements AutoCloseable {
     }
 
     private synchronized void failPending() {
-        client.scheduler()
+        Internals.scheduler(client)
                 .fail(
                         written,
                         client.isClosed()
@@ -114,7 +114,7 @@ public final class Registration implements AutoCloseable {
         return end.thenRun(() -> {
             synchronized (this) {
                 holder = null;
-                client.scheduler().complete(outdated, null);
+                Internals.scheduler(client).complete(outdated, null);
             }
         });
     }
@@ -138,7 +138,7 @@ public final class Registration implements AutoCloseable {
                     synchronized (this) {
                         holder = end.isDone() ? holder : claim;
                     }
-                    client.scheduler().complete(done, null);
+                    Internals.scheduler(client).complete(done, null);
                     awaitChange(revision + 1, again);
                     return again;
                 })
@@ -147,12 +147,12 @@ public final class Registration implements AutoCloseable {
                             if (failure == null) {
                                 write(claim, end, false);
                             } else if (Failures.isUnavailable(failure)) { // the lease may still be alive
-                                client.scheduler().after(REWRITE_PAUSE_NS, () -> write(claim, end, false));
+                                Internals.scheduler(client).after(REWRITE_PAUSE_NS, () -> write(claim, end, false));
                             } else {
                                 end.complete(Failures.message(failure));
                             }
                         },
-                        client.scheduler());
+                        Internals.scheduler(client));
     }
 
     private void awaitChange(long revision, CompletableFuture<Void> again) {
@@ -168,7 +168,7 @@ public final class Registration implements AutoCloseable {
                 holder = again.isDone() ? holder : null;
             }
             LOG.log(System.Logger.Level.INFO, "the registered key {0} may have changed; writing it again", key);
-            client.scheduler().after(REWRITE_PAUSE_NS, () -> again.complete(null));
+            Internals.scheduler(client).after(REWRITE_PAUSE_NS, () -> again.complete(null));
         });
     }
 }

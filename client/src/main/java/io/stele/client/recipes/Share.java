@@ -40,7 +40,7 @@ final class Share {
     }
 
     void onLost(String why, Throwable cause) {
-        claim.client().scheduler().complete(failure, cause);
-        claim.client().scheduler().complete(lost, why);
+        Internals.scheduler(claim.client()).complete(failure, cause);
+        Internals.scheduler(claim.client()).complete(lost, why);
     }
 }

@@ -74,7 +74,7 @@ public final class Stm {
         if (attemptsMax < 1) {
             throw new IllegalArgumentException("attemptsMax must be at least 1, not " + attemptsMax);
         }
-        Scheduler scheduler = client.scheduler();
+        Scheduler scheduler = Internals.scheduler(client);
         ConflictBackoff backoff = new ConflictBackoff(PAUSE_BUDGET_NS, SHORT_PAUSE_NS, scheduler::random);
         long startNs = 0;
         for (int attempt = 0; attempt < attemptsMax; attempt++) {
@@ -169,7 +169,7 @@ public final class Stm {
 
     private <T> T await(CompletableFuture<T> future) {
         try {
-            return client.scheduler().join(future);
+            return Internals.scheduler(client).join(future);
         } catch (CompletionException e) {
             if (e.getCause() instanceof SteleException cause) {
                 throw cause;

@@ -124,7 +124,7 @@ public final class WorkQueue {
             if (hidden == null) {
                 return reserved.release().thenAccept(wasHeld -> {});
             }
-            queue.client.beforeClose(() -> {}, hidden);
+            Internals.beforeClose(queue.client, () -> {}, hidden);
             var unused = reserved.hide(delay.plusSeconds(1).minusNanos(1).toSeconds())
                     .whenComplete((wasHeld, failure) -> {
                         var unusedRelease = reserved.release();

@@ -140,6 +140,7 @@ final class ClosingRecipesTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // acts as a recipe
     void shouldAcquireNothingOnceTheClientIsClosing(EmbeddedStele stele) throws Exception {
         try (SteleClient admin = stele.connect()) {
             new WorkQueue(admin, "queue").put(VALUE).join();

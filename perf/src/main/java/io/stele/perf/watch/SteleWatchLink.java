@@ -74,6 +74,7 @@ final class SteleWatchLink implements WatchLink {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // reads without a copy
         public void onEvents(WatchEvents events) {
             while (isStalled) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));

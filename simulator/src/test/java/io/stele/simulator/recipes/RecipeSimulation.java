@@ -234,6 +234,7 @@ public final class RecipeSimulation implements LongUnaryOperator {
         }
 
         /** Closes a client on a healthy network. It must withdraw a waiter, and acquire nothing once it is closing. */
+        @SuppressWarnings("deprecation") // acts as a recipe
         private void closeAtRest(App app) {
             LeaseSession session = app.liveSession();
             if (session != null && events.oneIn(2)) {
