@@ -259,6 +259,7 @@
         <field name="floorIndex" id="6" type="int64" description="Of its vote floor; 0: none"/>
         <field name="mayLead" id="7" type="int8" description="1: it is a voter with an intact state"/>
         <field name="hasLeader" id="8" type="int8" description="1: it leads, or has recently heard a leader"/>
+        <field name="unlistedId" id="9" type="int64" description="A member of its history that it has heard of, but does not list; 0: none"/>
     </sbe:message>
 
     <sbe:message name="StateRequest" id="15" description="The sender needs a snapshot; its log is intact">

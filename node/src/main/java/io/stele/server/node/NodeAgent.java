@@ -127,7 +127,7 @@ public final class NodeAgent implements Agent {
         corruptionCheck = new CorruptionCheck(
                 raft, state, state.integrity(), state.digests(), peers, config.heartbeatNs(), nowNs);
         recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);
-        continuation = new Continuation(config, log, state, peers, diagnostics::onSurvey, nowNs);
+        continuation = new Continuation(config, log, state, peers, handshake, diagnostics::onSurvey, nowNs);
         traffic = new PeerTraffic(
                 sender,
                 snapshots,

@@ -257,7 +257,7 @@ final class PeerTraffic implements PeerHandler {
                 origins.adoptFrom(from);
                 admit(message, nowNs);
             }
-            case REFUSE_PEER -> origins.onContradiction(from, nowNs);
+            case REFUSE_PEER -> origins.onContradiction(from, message.term(), nowNs);
             case NOTIFY_REMOVED -> notifyRemovedMember(message, nowNs);
             case DROP -> {}
         }

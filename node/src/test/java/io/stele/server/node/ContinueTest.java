@@ -13,6 +13,7 @@ import io.stele.server.node.continuation.Continuation.Outcome;
 import io.stele.server.watch.Received;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.StatusReplyDecoder;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -201,6 +203,67 @@ final class ContinueTest {
 
         rollBack(images.subList(0, 2));
         assertAllName(member(2));
+        continueFrom(member(2));
+    }
+
+    /** A clean stop keeps the given-up writes in the state. After a kill they are only in the WAL. */
+    @ParameterizedTest
+    @CsvSource({"0, true, 0", "2, true, 0", "1, true, 40", "0, false, 0", "2, false, 40"})
+    void shouldServeNoGivenUpWriteWhenItsDiskReturns(int position, boolean isApplied, int laterWriteCount) {
+        cluster = new SimCluster(3);
+        List<Runnable> images = takeImages();
+        for (int i = 0; i < 9; i++) {
+            member(i % 3).killAndStart();
+            cluster.rounds(300);
+            put("lost", "yes");
+        }
+        Member returning = member(position);
+        cluster.members.forEach(isApplied ? Member::stop : Member::kill);
+        var givenUp = returning.host.image();
+        images.forEach(Runnable::run);
+        cluster.members.forEach(Member::start);
+        cluster.rounds(500);
+        continueFrom(member(2));
+        IntStream.range(0, laterWriteCount).forEach(i -> put("later", "yes"));
+
+        returning.kill();
+        returning.host.restore(givenUp);
+        returning.start();
+        for (int i = 0; i < 1_000; i++) {
+            returning.get(i + 1, "lost", false);
+            cluster.round();
+            for (String reply = returning.receive(); reply != null; reply = returning.receive()) {
+                assertFalse(reply.contains("yes"), reply);
+            }
+        }
+
+        put("after", "the return");
+        assertEquals("none", cluster.leader().getNow("lost", false));
+        assertEquals(isApplied, returning.node.raft().hasVoteFloor());
+        assertEquals(isApplied, returning.machine().revision() < BUMP, "it keeps the writes that it has applied");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRefuseWhileAMemberRunsThatWasAddedAfterTheImages(boolean isNewestRemoved) {
+        cluster = new SimCluster(3);
+        List<Runnable> images = takeImages();
+        assertEquals("ok", cluster.leader().change(MemberOperation.ADD_LEARNER, 0, "http://m4:2380"));
+        Member added = cluster.join("m4", cluster.leader().idOf("m4"));
+        cluster.untilReady(added);
+        if (isNewestRemoved) {
+            assertEquals(
+                    "ok", member(0).change(MemberOperation.REMOVE, member(2).id(), ""));
+            cluster.rounds(200);
+        }
+        rollBack(images);
+        cluster.rounds(3_000);
+
+        assertRefused(member(2), Long.toHexString(added.id()));
+
+        added.kill();
+        cluster.members.remove(added);
+        cluster.rounds(13_000);
         continueFrom(member(2));
     }
 

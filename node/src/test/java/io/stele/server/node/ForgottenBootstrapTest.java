@@ -13,6 +13,7 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -95,7 +96,7 @@ final class ForgottenBootstrapTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 2, 9", "1, 3, 3", "9, 1, 1"})
+    @CsvSource({"1, 2, 9", "1, 3, 3", "1, 8, 1", "9, 1, 1"})
     void shouldTakeNoEntryIntoTheBootstrapOfAnOlderRelease(int lateTerm, int entryCount, int firstTerm) {
         Member late = interruptBootstrap(lateTerm, entryCount);
         cluster.members.stream().filter(member -> member.node != null).forEach(Member::kill);
@@ -108,6 +109,28 @@ final class ForgottenBootstrapTest {
         for (int i = 0; i < KEY_COUNT; i++) {
             assertEquals("v", late.getNow("k" + i, false));
         }
+    }
+
+    /** The member has taken the new origin, and has restarted, before it meets the peer that it remembers. */
+    @Test
+    void shouldAccuseNoPeerWithANumberFromTheForgottenBootstrap() {
+        Member late = interruptBootstrap(1, 8);
+        cluster.members.stream().filter(member -> member.node != null).forEach(Member::kill);
+        cluster.others(late).forEach(member -> member.featureLevel = FeatureLevel.CLUSTER_ORIGIN - 1);
+        bootstrapAgain(late, 20, false);
+        Member remembered = cluster.others(late).get(0);
+        remembered.kill();
+        late.start();
+        cluster.untilReady(late);
+        late.restart();
+
+        remembered.start();
+        cluster.rounds(500);
+
+        assertTrue(cluster.leader().node.raft().term() < 100, "a member has given up its votes");
+        assertEquals(
+                remembered.node.superblock().incarnation(),
+                late.node.superblock().peerIncarnation(remembered.id()));
     }
 
     @ParameterizedTest

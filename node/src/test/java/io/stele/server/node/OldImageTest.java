@@ -128,7 +128,7 @@ final class OldImageTest {
         Member reverted = cluster.follower();
         cluster.rounds(200);
         leaders.notePeer(
-                reverted.id(), reverted.node.superblock().incarnation() + 5, leaders.peerBootId(reverted.id()));
+                reverted.id(), reverted.node.superblock().incarnation() + 5, leaders.peerBootId(reverted.id()), false);
         leaders.saveNotes();
         leaders.takeNotes();
         IllegalStateException end = assertThrows(IllegalStateException.class, () -> cluster.rounds(5_000));

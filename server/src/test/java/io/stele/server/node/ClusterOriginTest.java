@@ -2,6 +2,7 @@ package io.stele.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.FeatureLevel;
@@ -303,18 +304,24 @@ final class ClusterOriginTest {
 
     /** Two disks go back to old images, which have the cluster's origin, and outvote the third. */
     @Test
+    void shouldRefuseAMajorityThatHasLostItsWrites() {
+        start(member -> {});
+        Member survivor = cluster.leader();
+        loseAWriteOf(survivor);
+
+        assertNotEquals("v", survivor.getNow("lost", false));
+        assertEquals(0, survivor.node.raft().leaderId());
+        assertEquals("v", survivor.getNow("lost", true));
+        assertEquals("ok", cluster.leader().putNow("new", "v"));
+    }
+
+    /** The majority uses the term of the lost write again, so only the digests differ. */
+    @Test
     void shouldSetAsideWritesThatTheMajorityHasLost(@TempDir Path directory) throws IOException {
         start(member -> {});
         cluster.expectsFences = true;
-        Member survivor = cluster.leader();
-        List<Member> reverted = cluster.others(survivor);
-        List<SimDisk> images =
-                reverted.stream().map(member -> member.host.image()).toList();
-        assertEquals("ok", survivor.putNow("lost", "v"));
-        cluster.members.forEach(Member::stop);
-        startOn(reverted, images);
-        assertEquals("ok", cluster.leader().putNow("old", "changed"));
-        survivor.start();
+        Member survivor = cluster.follower();
+        loseAWriteOf(survivor);
         cluster.until("repaired", () -> survivor.node.fencedCount() > 0 && !survivor.node.isFenced());
         assertEquals("none", survivor.getNow("lost", false));
         assertTrue(survivor.node.state().storageFigures().hasDivergedState());
@@ -325,6 +332,19 @@ final class ClusterOriginTest {
             SnapshotRestore restore = new SnapshotRestore(snapshot, ClusterConfig.alone("m", "t"), "m", 0, false);
             assertEquals(2, restore.into(directory.resolve("restored")).keyCount());
         }
+    }
+
+    /** The survivor becomes the leader, unless it is, and takes a write that the others' images lack. */
+    private void loseAWriteOf(Member survivor) {
+        List<Member> reverted = cluster.others(survivor);
+        List<SimDisk> images =
+                reverted.stream().map(member -> member.host.image()).toList();
+        assertEquals("ok", cluster.leader().moveLeader(survivor.id()));
+        assertEquals("ok", survivor.putNow("lost", "v"));
+        cluster.members.forEach(Member::stop);
+        startOn(reverted, images);
+        assertEquals("ok", cluster.leader().putNow("old", "changed"));
+        survivor.start();
     }
 
     private void start(Consumer<Member> setUp) {

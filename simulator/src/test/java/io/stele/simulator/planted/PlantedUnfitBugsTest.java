@@ -23,7 +23,8 @@ class PlantedUnfitBugsTest {
             public FileStore files(FileStore files, int bootNumber) {
                 if (Superblock.exists(files)) {
                     try (Superblock superblock = Superblock.open(files)) {
-                        superblock.saveIncarnation(superblock.incarnation() + 1);
+                        superblock.noteIncarnation(superblock.incarnation() + 1);
+                        superblock.saveNotes();
                     }
                 }
                 return files;

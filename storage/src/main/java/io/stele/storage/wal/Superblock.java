@@ -260,6 +260,11 @@ public final class Superblock implements AutoCloseable {
         return content.peerBootId(peerId);
     }
 
+    /** Whether the peer's origin was provisional in that incarnation. */
+    public boolean wasPeerProvisional(long peerId) {
+        return content.wasPeerProvisional(peerId);
+    }
+
     /** Saves term and vote durably. After a failure, every further save fails. */
     public void save(long newTerm, long newVote) {
         noteVote(newTerm, newVote);
@@ -282,6 +287,12 @@ public final class Superblock implements AutoCloseable {
         SuperblockContent staged = noted;
         SuperblockContent saved = durable;
         return staged.sequence > saved.sequence && (staged.term != saved.term || staged.vote != saved.vote);
+    }
+
+    /** Whether an incarnation of the peer is staged, and not visible yet. */
+    public boolean hasNotedPeer(long peerId) {
+        return noted.peerIncarnation(peerId) != peerIncarnation(peerId)
+                || noted.peerBootId(peerId) != peerBootId(peerId);
     }
 
     /** Like {@link #peerIncarnation}, including a staged one. */
@@ -309,12 +320,6 @@ public final class Superblock implements AutoCloseable {
         save(next);
     }
 
-    /** Saves the member's incarnation number durably. */
-    public void saveIncarnation(long newIncarnation) {
-        noteIncarnation(newIncarnation);
-        save(noted);
-    }
-
     /** Durably returns to an incarnation number below the voting range. */
     public void resetIncarnation() {
         SuperblockContent next = noted.next();
@@ -339,9 +344,9 @@ public final class Superblock implements AutoCloseable {
     }
 
     /** Stages a peer's incarnation for the next save. If the table is full, another peer is evicted. */
-    public void notePeer(long peerId, long peerIncarnation, long peerBootId) {
+    public void notePeer(long peerId, long peerIncarnation, long peerBootId, boolean isProvisional) {
         SuperblockContent next = noted.next();
-        next.peer(peerId, peerIncarnation, peerBootId);
+        next.peer(peerId, peerIncarnation, peerBootId, isProvisional);
         noted = next;
     }
 

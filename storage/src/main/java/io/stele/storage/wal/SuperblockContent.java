@@ -32,6 +32,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * number at 1016. It is written only above level 1: the first release refuses version 3, and must be able to open a
  * level 1 directory. Later versions must keep the magic, version, copy number and checksum where they are.
  *
+ * <p>The 32 bits at 992 say, in the order of the peers, which told their number while their origin was provisional.
+ * Releases up to 0.6.0 write zeros there.
+ *
  * <p>The {@link SavedCommit} has its index at 996 and its term at 1004, in versions 2 and 3. Bit 63 of the index is
  * {@code coversAccess}. Releases up to 0.6.0 write zeros there.
  *
@@ -60,6 +63,7 @@ final class SuperblockContent {
     private static final int VOTE_FLOOR_TERM_OFFSET = 80;
     private static final int PEER_COUNT_OFFSET = 88;
     private static final int PEERS_OFFSET = 96;
+    private static final int PROVISIONAL_PEERS_OFFSET = 992;
     private static final int COMMIT_INDEX_OFFSET = 996;
     private static final int COMMIT_TERM_OFFSET = 1004;
     private static final int ORIGIN_STATUS_OFFSET = 1012;
@@ -84,6 +88,7 @@ final class SuperblockContent {
     int featureLevel = 1;
     ClusterOrigin origin = ClusterOrigin.UNDRAWN;
     private int peerCount;
+    private int provisionalPeers;
     private long[] peers = new long[PEER_FIELDS * PEERS_MAX];
 
     /** A copy with the next sequence number, to be modified and saved. */
@@ -102,6 +107,7 @@ final class SuperblockContent {
         next.featureLevel = featureLevel;
         next.origin = origin;
         next.peerCount = peerCount;
+        next.provisionalPeers = provisionalPeers;
         next.peers = peers.clone();
         return next;
     }
@@ -117,8 +123,17 @@ final class SuperblockContent {
         return at < 0 ? 0 : peers[at + 2];
     }
 
+    boolean wasPeerProvisional(long peerId) {
+        int at = peer(peerId);
+        return at >= 0 && (provisionalPeers & bit(at)) != 0;
+    }
+
+    private static int bit(int at) {
+        return 1 << (at / PEER_FIELDS);
+    }
+
     /** Records a peer's incarnation. If the table is full, another peer is evicted. */
-    void peer(long peerId, long peerIncarnation, long peerBootId) {
+    void peer(long peerId, long peerIncarnation, long peerBootId, boolean isProvisional) {
         int at = peer(peerId);
         if (at < 0) {
             at = PEER_FIELDS * (peerCount < PEERS_MAX ? peerCount++ : (int) (sequence % PEERS_MAX));
@@ -126,6 +141,7 @@ final class SuperblockContent {
         peers[at] = peerId;
         peers[at + 1] = peerIncarnation;
         peers[at + 2] = peerBootId;
+        provisionalPeers = isProvisional ? provisionalPeers | bit(at) : provisionalPeers & ~bit(at);
     }
 
     private int peer(long peerId) {
@@ -155,6 +171,7 @@ final class SuperblockContent {
         block.putLong(VOTE_FLOOR_INDEX_OFFSET, voteFloorIndex, ORDER);
         block.putLong(VOTE_FLOOR_TERM_OFFSET, voteFloorTerm, ORDER);
         block.putLong(PEER_COUNT_OFFSET, peerCount, ORDER);
+        block.putInt(PROVISIONAL_PEERS_OFFSET, provisionalPeers, ORDER);
         for (int i = 0; i < PEER_FIELDS * peerCount; i++) {
             block.putLong(PEERS_OFFSET + i * Long.BYTES, peers[i], ORDER);
         }
@@ -198,6 +215,7 @@ final class SuperblockContent {
         content.voteFloorIndex = block.getLong(VOTE_FLOOR_INDEX_OFFSET, ORDER);
         content.voteFloorTerm = block.getLong(VOTE_FLOOR_TERM_OFFSET, ORDER);
         content.featureLevel = version > VERSION_OF_LEVEL_1 ? block.getInt(FEATURE_LEVEL_OFFSET, ORDER) : 1;
+        content.provisionalPeers = version == 1 ? 0 : block.getInt(PROVISIONAL_PEERS_OFFSET, ORDER);
         content.peerCount = (int) Math.min(PEERS_MAX, block.getLong(PEER_COUNT_OFFSET, ORDER));
         for (int i = 0; i < PEER_FIELDS * content.peerCount; i++) {
             content.peers[i] = block.getLong(PEERS_OFFSET + i * Long.BYTES, ORDER);

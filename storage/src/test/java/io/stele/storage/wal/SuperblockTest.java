@@ -112,7 +112,7 @@ class SuperblockTest {
     void shouldPersistTheMaximumNumberOfPeers() {
         try (Superblock superblock = Superblock.open(store)) {
             for (int peer = 1; peer <= 31; peer++) {
-                superblock.notePeer(peer, 100 + peer, 200 + peer);
+                superblock.notePeer(peer, 100 + peer, 200 + peer, peer % 3 == 1);
                 superblock.saveNotes();
                 superblock.takeNotes();
             }
@@ -121,6 +121,7 @@ class SuperblockTest {
             for (int peer = 1; peer <= 31; peer++) {
                 assertEquals(100 + peer, superblock.peerIncarnation(peer));
                 assertEquals(200 + peer, superblock.peerBootId(peer));
+                assertEquals(peer % 3 == 1, superblock.wasPeerProvisional(peer));
             }
         }
     }
@@ -130,7 +131,7 @@ class SuperblockTest {
         try (Superblock superblock = Superblock.open(store)) {
             assertFalse(superblock.saveNotes());
             superblock.noteIncarnation(7);
-            superblock.notePeer(55, 8, 9);
+            superblock.notePeer(55, 8, 9, false);
             assertFalse(superblock.takeNotes());
             assertEquals(0, superblock.incarnation(), "the update is not durable yet");
             assertTrue(superblock.saveNotes());
@@ -164,7 +165,8 @@ class SuperblockTest {
             superblock.raiseFeatureLevel(2);
             assertVersionOfAllCopies(store, 3);
             superblock.raiseFeatureLevel(1);
-            superblock.saveIncarnation(9);
+            superblock.noteIncarnation(9);
+            superblock.saveNotes();
         }
         assertEquals(2, Superblock.featureLevel(store));
         shouldKeepItsContentAfterReopening();

@@ -3,6 +3,7 @@ package io.stele.server.node.continuation;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -77,6 +78,7 @@ public final class Continuation {
             ReplicatedLog log,
             StateView state,
             PeerRegistry peers,
+            IncarnationHandshake handshake,
             Consumer<String> findings,
             long nowNs) {
         this.config = config;
@@ -84,7 +86,7 @@ public final class Continuation {
         this.state = state;
         this.peers = peers;
         this.findings = findings;
-        survey = new LogSurvey(log, state, peers, config.bootId());
+        survey = new LogSurvey(log, state, peers, handshake, config.bootId());
         nextWorkNs = nowNs;
         enter(Step.IDLE, nowNs);
     }

@@ -5,6 +5,7 @@ import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.state.StateView;
 import io.stele.server.node.survivor.ContinueRule;
@@ -20,6 +21,8 @@ import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -32,6 +35,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>A round may claim a term. A member without a leader grants the claim if that term is new to it, and so grants each
  * term once. It then votes for no candidate in that term, and takes no entries from earlier leaders. It reports once
  * that is durable. No query changes a vote floor, so a stale one costs a term at most.
+ *
+ * <p>An old disk lacks the members that were added later. So a round also waits for those that any member has heard of.
  */
 public final class LogSurvey {
     /** The claimed term of a round that only asks. */
@@ -43,18 +48,21 @@ public final class LogSurvey {
     private final RaftStatus raft;
     private final StateView state;
     private final PeerRegistry peers;
+    private final IncarnationHandshake handshake;
     private final Long2ObjectHashMap<MemberReport> reports = new Long2ObjectHashMap<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
+    private final Set<Long> unlistedIds = new TreeSet<>();
     private Query round;
     private Query granted;
     private Membership asked;
 
-    LogSurvey(ReplicatedLog log, StateView state, PeerRegistry peers, long bootId) {
+    LogSurvey(ReplicatedLog log, StateView state, PeerRegistry peers, IncarnationHandshake handshake, long bootId) {
         this.log = log;
         raft = log.status();
         this.state = state;
         this.peers = peers;
+        this.handshake = handshake;
         round = new Query(raft.memberId(), bootId, NO_CLAIM);
         asked = raft.membership();
     }
@@ -66,6 +74,7 @@ public final class LogSurvey {
     void begin(long claimedTerm) {
         round = new Query(raft.memberId(), round.roundId() + 1, claimedTerm);
         reports.clear();
+        unlistedIds.clear();
         asked = raft.membership().isEmpty() ? seedMembership() : raft.membership();
     }
 
@@ -83,7 +92,8 @@ public final class LogSurvey {
                 .roundId(round.roundId())
                 .claimedTerm(round.claimedTerm());
         boolean isComplete = admit(round);
-        for (long memberId : asked.memberIds()) {
+        peers.unlistedIds().forEach(this::alsoAsk);
+        for (long memberId : result().memberIds().toArray()) {
             if (memberId != raft.memberId() && !reports.containsKey(memberId)) {
                 send(memberId, query.limit());
                 isComplete = false;
@@ -92,16 +102,35 @@ public final class LogSurvey {
         return isComplete;
     }
 
+    private void alsoAsk(long memberId) {
+        if (memberId != 0 && !asked.contains(memberId) && !wasRemoved(memberId)) {
+            unlistedIds.add(memberId);
+        }
+    }
+
+    private boolean wasRemoved(long memberId) {
+        return !state.isFenced() && state.machine().members().wasRemoved(memberId);
+    }
+
+    /** A member that this one has heard of, but has no link to; 0 if there is none. */
+    private long strangerId() {
+        return peers.unlistedIds()
+                .filter(id -> peers.version(id) == null && !wasRemoved(id))
+                .min()
+                .orElse(0);
+    }
+
     /** The answers so far, and this member's own as of now. */
     ContinueRule result() {
         List<MemberReport> all = new ArrayList<>(List.of(ownReport()));
         reports.values().forEach(all::add);
-        return new ContinueRule(asked, all);
+        return new ContinueRule(asked, List.copyOf(unlistedIds), all);
     }
 
     /** Takes the query's claim if it can, and returns whether the query may be answered now. */
     private boolean admit(Query query) {
         if (query.claimedTerm() > raft.term() && !hasLeader()) {
+            handshake.passGivenUpDisks();
             log.reserveTerm(query.claimedTerm());
             granted = query;
         }
@@ -136,14 +165,16 @@ public final class LogSurvey {
                 .floorTerm(own.floor().term())
                 .floorIndex(own.floor().index())
                 .mayLead((byte) (own.mayLead() ? 1 : 0))
-                .hasLeader((byte) (own.hasLeader() ? 1 : 0));
+                .hasLeader((byte) (own.hasLeader() ? 1 : 0))
+                .unlistedId(strangerId());
         send(fromId, report.limit());
     }
 
     public void onReport(long fromId, DirectBuffer source, int offset, int length) {
         LogReportDecoder report = new LogReportDecoder()
                 .wrapAndApplyHeader(source, offset, header(source, offset, length, LogReportDecoder.BLOCK_LENGTH));
-        if (report.roundId() == round.roundId() && asked.contains(fromId)) {
+        if (report.roundId() == round.roundId() && (asked.contains(fromId) || unlistedIds.contains(fromId))) {
+            alsoAsk(report.unlistedId());
             reports.put(
                     fromId,
                     new MemberReport(

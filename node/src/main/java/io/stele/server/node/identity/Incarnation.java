@@ -14,6 +14,9 @@ public record Incarnation(long stored, long used) {
     /** Far more terms than can have passed unnoticed: with pre-vote, each one takes a real election. */
     private static final long ABSTENTION_TERMS = 1 << 16;
 
+    /** Eight years of service. */
+    private static final long GIVEN_UP_NUMBERS = 1 << 22;
+
     /** What follows from the number that a peer remembers. */
     public enum Finding {
         /** The peer has saved this process's number. */
@@ -72,6 +75,19 @@ public record Incarnation(long stored, long used) {
     /** The number to rise to. Older releases take one below the voting range for that of a new directory. */
     public long next() {
         return Math.max(Math.max(stored, used), Superblock.FIRST_VOTING_INCARNATION) + 1;
+    }
+
+    /** A number above any that a disk which {@code stele continue} gives up can have, or remember of this member. */
+    public long pastGivenUpDisks() {
+        return next() + GIVEN_UP_NUMBERS;
+    }
+
+    /**
+     * Whether a number that a peer told while it was provisional can show that its new process runs on an old disk. A
+     * disk that has joined a history since is no older. Its number is lower only if it is from another bootstrap.
+     */
+    public static boolean isComparableWithProvisional(PeerOrigin peer) {
+        return peer.origin().isProvisional() || peer.isBlank();
     }
 
     /** The last term in which a rolled-back member may have voted, or acknowledged an entry. */

@@ -20,7 +20,7 @@ public final class PeerAdmission {
         DROP,
         /** Begin to save the sender's origin, and decide again. */
         ADOPT_ORIGIN,
-        /** Exchange only handshakes with the sender from now on, and alert the operator. */
+        /** Exchange only handshakes with the sender for the rest of its term, and alert the operator. */
         REFUSE_PEER,
         /** Tell the sender that its removal is committed. */
         NOTIFY_REMOVED
@@ -45,7 +45,7 @@ public final class PeerAdmission {
         NEW_ORIGIN(Verdict.ADOPT_ORIGIN),
         /** A member has its leader's origin durably before any of its entries. Meanwhile it answers heartbeats. */
         UNSAVED_ORIGIN(Verdict.DROP),
-        /** The leader's entries cannot follow the committed ones: a majority has lost those. */
+        /** The leader's log lacks the committed entries: a majority has lost those, or has given them up. */
         CONTRADICTING_LOG(Verdict.REFUSE_PEER),
         FOREIGN_COMMIT_INDEX(Verdict.STEP_WITHOUT_COMMIT_INDEX),
         /** Recovery takes a WAL that is ahead of the superblock's term for damage. */
@@ -77,11 +77,12 @@ public final class PeerAdmission {
         boolean isProvisional = self.origin().isProvisional();
         boolean asksForVote = asksForVote(message.type());
         boolean isFromLeader = isFromLeader(message.type());
+        boolean acknowledges = message.type() == MessageType.APPEND_REPLY && !message.refused();
         boolean follows = isFromLeader && message.term() >= self.term();
         boolean joins = follows && isProvisional;
         for (Rule rule : rules) {
             boolean applies = switch (rule) {
-                case FOREIGN_PEER -> !relation.isAdmitted();
+                case FOREIGN_PEER -> !relation.isAdmitted() || (acknowledges && !isSame);
                 case FOREIGN_LEADER -> !isProvisional && !isSame && (isFromLeader || asksForVote);
                 case UNRECORDED_VOTE -> asksForVote && !self.isAcknowledged();
                 case POSSIBLE_COPY -> !self.isAcknowledged() && self.isUnlisted();
@@ -91,7 +92,7 @@ public final class PeerAdmission {
                 case OUTDATED_HANDSHAKE -> joins && isOutdated(peer, message);
                 case NEW_ORIGIN -> joins && isNew(self, peer);
                 case UNSAVED_ORIGIN -> joins && !hasOriginFor(self, peer, message);
-                case CONTRADICTING_LOG -> follows && contradictsCommitted(self, message);
+                case CONTRADICTING_LOG -> message.term() >= self.term() && contradictsCommitted(self, message);
                 case FOREIGN_COMMIT_INDEX -> message.isElectionMessage() && !isSame;
                 case UNSAVED_TERM -> message.entryCount() > 0 && message.term() > self.durableTerm();
             };
@@ -137,9 +138,27 @@ public final class PeerAdmission {
         return !self.nextOrigin().equals(self.origin());
     }
 
-    /** Terms never fall within a log, so the first entry after the commit index decides. */
-    private static boolean contradictsCommitted(Standing self, Message append) {
-        long place = Math.max(0, self.commitIndex() - append.logIndex());
-        return place < append.entryCount() && append.entries().get((int) place).term() < self.commitTerm();
+    /** Checks each entry that the leader names. A read index is that of an entry of the leader's own term. */
+    private static boolean contradictsCommitted(Standing self, Message message) {
+        if (message.type() == MessageType.READ_REPLY) {
+            return !message.refused()
+                    && contradicts(self.commitIndex(), self.commitTerm(), message.logIndex(), message.term());
+        }
+        if (message.type() != MessageType.APPEND) {
+            return false;
+        }
+        long commitIndex = self.commitIndex();
+        long commitTerm = self.commitTerm();
+        boolean contradicts = contradicts(commitIndex, commitTerm, message.logIndex(), message.logTerm());
+        for (int i = 0; i < message.entryCount(); i++) {
+            Entry entry = message.entries().get(i);
+            contradicts |= contradicts(commitIndex, commitTerm, entry.logIndex(), entry.term());
+        }
+        return contradicts;
+    }
+
+    /** Whether no log can hold both entries. Terms never fall within a log. */
+    private static boolean contradicts(long commitIndex, long commitTerm, long logIndex, long logTerm) {
+        return (logIndex <= commitIndex && logTerm > commitTerm) || (logIndex >= commitIndex && logTerm < commitTerm);
     }
 }

@@ -7,6 +7,7 @@ import io.stele.membership.Membership;
 import io.stele.server.config.Version;
 import io.stele.server.node.identity.Incarnation;
 import io.stele.server.node.identity.OriginRules;
+import io.stele.server.node.identity.PeerOrigin;
 import io.stele.server.node.identity.Standing;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
@@ -61,6 +62,9 @@ public final class IncarnationHandshake {
 
     /** The peers that have answered since the incarnation number became due to rise. */
     private final LongHashSet answeredBy = new LongHashSet();
+
+    /** The peers whose last handshake showed that a number from their provisional time says nothing about them. */
+    private final LongHashSet pastBootstrap = new LongHashSet();
 
     private long nextSendNs;
     private long nextRepeatNs;
@@ -191,12 +195,21 @@ public final class IncarnationHandshake {
     private void raiseIncarnation(long nowNs) {
         boolean awaitsLeader = metadata.hasUnboundedVoteFloor() && knowsOrigins();
         if (Incarnation.mayRise(isQuorum(answeredBy), knowsLeader, awaitsLeader)) {
-            long next = incarnation().next();
-            stagedIncarnation = lacksTag(next) ? metadata.origin().taggedAfter(next) : next;
-            metadata.stageIncarnation(stagedIncarnation);
+            stage(incarnation().next());
             isRiseDue = false;
             nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
         }
+    }
+
+    /** Call before the term of a {@code stele continue} is saved, so that the same save covers the number. */
+    public void passGivenUpDisks() {
+        stage(incarnation().pastGivenUpDisks());
+    }
+
+    private void stage(long number) {
+        long next = Math.max(number, stagedIncarnation + 1);
+        stagedIncarnation = lacksTag(next) ? metadata.origin().taggedAfter(next) : next;
+        metadata.stageIncarnation(stagedIncarnation);
     }
 
     private boolean lacksTag(long number) {
@@ -250,10 +263,11 @@ public final class IncarnationHandshake {
 
     private void sendHandshake(long memberId, boolean asks) {
         boolean tells = origins.mayTellIncarnation(memberId);
+        boolean recalls = tells && isComparable(memberId);
         long number = knowsOrigins() ? incarnation().own() : metadata.incarnation();
         codec.write(tells ? number : 0, config.bootId(), log.level().onDisk())
-                .knownIncarnation(tells ? metadata.peerIncarnation(memberId) : 0)
-                .knownBootId(tells ? metadata.peerBootId(memberId) : 0)
+                .knownIncarnation(recalls ? metadata.peerIncarnation(memberId) : 0)
+                .knownBootId(recalls ? metadata.peerBootId(memberId) : 0)
                 .term(raft.term())
                 .asks((byte) (asks ? 1 : 0))
                 .appliedIndex(state.machine().appliedIndex())
@@ -272,7 +286,7 @@ public final class IncarnationHandshake {
 
     public void onHandshake(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         IntroductionDecoder handshake = codec.read(source, offset, length);
-        boolean isAdmitted = origins.onReport(memberId, codec.origin(), nowNs);
+        boolean isAdmitted = origins.onReport(memberId, codec.origin(), handshake.term(), nowNs);
         if (isAdmitted) {
             // First, so that a member that is too old for its cluster stops before it writes anything.
             log.level().adopt("the cluster", codec.clusterLevel());
@@ -297,11 +311,23 @@ public final class IncarnationHandshake {
         return log.level().supports(FeatureLevel.CLUSTER_ORIGIN);
     }
 
+    /** Whether the peer's current process may be judged by the number that this member remembers. */
+    private boolean isComparable(long memberId) {
+        return !metadata.wasPeerProvisional(memberId)
+                || (origins.isAdmitted(memberId) && !pastBootstrap.contains(memberId));
+    }
+
     private void recordPeer(long memberId, long incarnation, long bootId) {
-        if (incarnation != 0
-                && !metadata.recordPeer(memberId, incarnation, bootId)
-                && bootId != metadata.peerBootId(memberId)
-                && bootId != lastStaleBootId) {
+        PeerOrigin peer = origins.reportOf(memberId);
+        boolean isRecordedProcess = bootId == metadata.peerBootId(memberId);
+        if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer)) {
+            pastBootstrap.remove(memberId);
+        } else if (metadata.wasPeerProvisional(memberId)) {
+            pastBootstrap.add(memberId);
+        }
+        if (incarnation > (isComparable(memberId) ? metadata.peerIncarnation(memberId) : 0)) {
+            metadata.recordPeer(memberId, incarnation, bootId, peer.origin().isProvisional());
+        } else if (incarnation != 0 && !isRecordedProcess && bootId != lastStaleBootId) {
             lastStaleBootId = bootId;
             LOG.warn(
                     "member {} reported stale incarnation {} (highest seen: {}); check for a restored or"

@@ -78,11 +78,15 @@ public final class LineageCheck {
         return published;
     }
 
-    /** Any process may have sent the probe, so it can raise the alert but changes nothing. */
+    /** Any process may have sent the probe, so it can only raise the alert or make a command refuse. */
     public LineageReport answer(MemberHistory sender, long nowNs) {
         LineageReport report = report();
         if (lineage.hasGivenUp(sender) && !peers.knows(sender.memberId())) {
             peers.foreign().onLostMember(sender, nowNs);
+        } else if (sender.clusterId() == report.member().clusterId()
+                && sender.origin().matches(report.member().origin())
+                && !peers.knows(sender.memberId())) {
+            peers.unlisted().onHeard(sender.memberId());
         }
         return report;
     }
@@ -91,6 +95,7 @@ public final class LineageCheck {
         if (nowNs - nextRoundNs >= 0) {
             nextRoundNs = nowNs + INTERVAL_NS;
             peers.foreign().expire(nowNs);
+            peers.unlisted().expire(nowNs);
             published = report();
             if (probe != null) {
                 sendProbes();

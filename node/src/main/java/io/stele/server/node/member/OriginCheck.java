@@ -9,8 +9,8 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.ClusterOrigin;
 import java.util.concurrent.TimeUnit;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +36,8 @@ public final class OriginCheck {
     private final Long2ObjectHashMap<Refusal> refusals = new Long2ObjectHashMap<>();
     private final Standing standing;
 
-    /** Peers of this origin whose log contradicts this member's committed entries. */
-    private final LongHashSet contradicting = new LongHashSet();
+    /** Peers of this origin whose log contradicts this member's committed entries, with the term they led. */
+    private final Long2LongHashMap contradicting = new Long2LongHashMap(-1);
 
     private ClusterOrigin saved;
     private ClusterOrigin announced;
@@ -89,9 +89,10 @@ public final class OriginCheck {
         }
     }
 
-    /** Refuses the peer until it restarts. */
-    public void onContradiction(long memberId, long nowNs) {
-        contradicting.add(memberId);
+    /** Refuses a leader until it restarts or leaves its term. One that was merely deposed then gets the entries. */
+    public void onContradiction(long memberId, long term, long nowNs) {
+        contradicting.put(memberId, term);
+        log.forgetLeader();
         refuse(memberId, nowNs);
     }
 
@@ -121,7 +122,10 @@ public final class OriginCheck {
     }
 
     /** Returns false if the rest of the handshake must be ignored. */
-    boolean onReport(long memberId, PeerOrigin report, long nowNs) {
+    boolean onReport(long memberId, PeerOrigin report, long term, long nowNs) {
+        if (term > contradicting.get(memberId)) {
+            contradicting.remove(memberId);
+        }
         PeerOrigin before = reports.get(memberId);
         if (before != null
                 && report.origin().isProvisional()
@@ -145,7 +149,7 @@ public final class OriginCheck {
     }
 
     private Relation relationTo(long memberId) {
-        return contradicting.contains(memberId)
+        return contradicting.containsKey(memberId)
                 ? Relation.FOREIGN
                 : Relation.of(metadata.origin(), reports.get(memberId));
     }
@@ -195,7 +199,7 @@ public final class OriginCheck {
         Refusal before = refusals.get(memberId);
         boolean logs = before == null || nowNs - before.loggedNs() >= LOG_INTERVAL_NS;
         refusals.put(memberId, new Refusal(nowNs, logs ? nowNs : before.loggedNs()));
-        if (logs && contradicting.contains(memberId)) {
+        if (logs && contradicting.containsKey(memberId)) {
             LOG.error(
                     "log mismatch: refusing member {}, which lacks entries that this member has committed, up to index"
                             + " {}. A majority was bootstrapped anew, or restored from old disks. Both sides keep their"

@@ -19,6 +19,7 @@ import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -52,6 +53,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final LongHashSet acknowledgedBy = new LongHashSet();
     private final LongHashSet refused = new LongHashSet();
     private final ForeignMembers foreign = new ForeignMembers();
+    private final UnlistedMembers unlisted;
     private final Long2LongHashMap appliedIndexes = new Long2LongHashMap(-1);
     private final RequestedMoves requestedMoves = new RequestedMoves();
     private final Long2ObjectHashMap<Relation> relations = new Long2ObjectHashMap<>();
@@ -73,6 +75,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         this.link = link;
         this.state = state;
         this.seedMembers = seedMembers;
+        unlisted = new UnlistedMembers(nowNs);
         seedIds = seedMembers.stream().mapToLong(MemberRecord::memberId).toArray();
         // At any level, because each pair negotiates it. Only streams that had it from their start can do without
         // the encryption of frames later.
@@ -177,6 +180,15 @@ public final class PeerRegistry implements Peers, AutoCloseable {
 
     ForeignMembers foreign() {
         return foreign;
+    }
+
+    UnlistedMembers unlisted() {
+        return unlisted;
+    }
+
+    /** See {@link UnlistedMembers}. */
+    public LongStream unlistedIds() {
+        return unlisted.ids();
     }
 
     RequestedMoves requestedMoves() {

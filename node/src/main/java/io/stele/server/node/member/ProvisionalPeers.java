@@ -134,6 +134,7 @@ public final class ProvisionalPeers {
             peers.onMoved(memberId, peer.peerUrl, peer.asOfIndex);
             return;
         }
+        peers.unlisted().onHeard(memberId);
         int place = place(memberId);
         if (place < 0 && provisionalPeers.size() < PROVISIONAL_PEERS_MAX) {
             if (addProvisional(peer, from)) {

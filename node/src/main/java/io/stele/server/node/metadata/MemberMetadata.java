@@ -195,18 +195,19 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.peerBootId(peerId);
     }
 
+    /** Whether the peer's origin was provisional when it told that incarnation. */
+    public boolean wasPeerProvisional(long peerId) {
+        return superblock.wasPeerProvisional(peerId);
+    }
+
     /**
-     * Stages a peer's incarnation; false if it is not above the highest saved. The peer is acknowledged once it is
-     * visible.
+     * Stages a peer's incarnation in place of the saved one, unless one that is as high is staged already. The peer is
+     * acknowledged once it is visible.
      */
-    public boolean recordPeer(long peerId, long incarnation, long bootId) {
-        if (incarnation <= peerIncarnation(peerId)) {
-            return false;
+    public void recordPeer(long peerId, long incarnation, long bootId, boolean isProvisional) {
+        if (!superblock.hasNotedPeer(peerId) || incarnation > superblock.notedPeerIncarnation(peerId)) {
+            superblock.notePeer(peerId, incarnation, bootId, isProvisional);
         }
-        if (incarnation > superblock.notedPeerIncarnation(peerId)) {
-            superblock.notePeer(peerId, incarnation, bootId);
-        }
-        return true;
     }
 
     // Staged changes

@@ -11,9 +11,10 @@ import java.util.stream.LongStream;
 /**
  * Decides whether vote floors leave a cluster without a leader, and from which member an operator may continue it.
  *
+ * @param unlistedIds members outside that membership, which were added later and may have the missing writes
  * @param reports of those members that have answered, of which there must be one
  */
-public record ContinueRule(Membership membership, List<MemberReport> reports) {
+public record ContinueRule(Membership membership, List<Long> unlistedIds, List<MemberReport> reports) {
     /** Why the cluster has no leader. The first that applies counts. */
     public enum Finding {
         /** It has one. */
@@ -35,6 +36,12 @@ public record ContinueRule(Membership membership, List<MemberReport> reports) {
                         .thenComparing(MemberReport::hasLostEntries)
                         .thenComparingLong(MemberReport::memberId))
                 .toList();
+    }
+
+    /** All members that have to answer. */
+    public LongStream memberIds() {
+        return LongStream.concat(
+                Arrays.stream(membership.memberIds()), unlistedIds.stream().mapToLong(Long::longValue));
     }
 
     public Finding finding() {
@@ -84,8 +91,7 @@ public record ContinueRule(Membership membership, List<MemberReport> reports) {
         String cause = "writes may be missing: a rollback, an emptied disk or a damaged WAL was detected on "
                 + join(reports.stream().filter(MemberReport::hasLostEntries).mapToLong(MemberReport::memberId), names)
                 + "; ";
-        String silence = "no answer from " + join(silentIds(), names)
-                + ", which must run and offer feature level 5; of the others, " + newest;
+        String silence = explainSilence(names) + "; of the others, " + newest;
         boolean isUncertain =
                 silentIds().findAny().isPresent() && reports.stream().noneMatch(this::isElectable);
         return switch (finding()) {
@@ -98,6 +104,14 @@ public record ContinueRule(Membership membership, List<MemberReport> reports) {
             case BLOCKED ->
                 cause + newest + "; bring back the current disks, or run 'stele continue' on that member's host";
         };
+    }
+
+    private String explainSilence(LongFunction<String> names) {
+        String listed = join(silentIds().filter(membership::contains), names);
+        return listed.isEmpty()
+                ? "member " + join(silentIds(), names)
+                        + " was added later and may have newer data, but cannot be asked (see docs/recovery.md)"
+                : "no answer from " + listed + ", which must run and offer feature level 5";
     }
 
     private boolean isElectable(MemberReport candidate) {
@@ -116,8 +130,7 @@ public record ContinueRule(Membership membership, List<MemberReport> reports) {
     }
 
     private LongStream silentIds() {
-        return Arrays.stream(membership.memberIds())
-                .filter(id -> reports.stream().noneMatch(report -> report.memberId() == id));
+        return memberIds().filter(id -> reports.stream().noneMatch(report -> report.memberId() == id));
     }
 
     private static String join(LongStream memberIds, LongFunction<String> names) {

@@ -30,6 +30,9 @@ final class Disk {
     /** A bit for each peer whose remembered incarnation is of its current process. */
     int rememberedProcesses;
 
+    /** A bit for each peer that was provisional in its remembered incarnation. */
+    int rememberedProvisional;
+
     /** For the checks: the last period of service on this disk, and that of each peer. */
     int period;
 
@@ -51,6 +54,7 @@ final class Disk {
         copy.floorTerm = floorTerm;
         copy.incarnation = incarnation;
         copy.rememberedProcesses = rememberedProcesses;
+        copy.rememberedProvisional = rememberedProvisional;
         copy.period = period;
         copy.lineage = lineage;
         System.arraycopy(remembered, 0, copy.remembered, 0, World.SIZE);

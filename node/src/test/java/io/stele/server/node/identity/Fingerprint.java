@@ -94,6 +94,7 @@ record Fingerprint(World world, boolean mayFail) {
 
     private static long memory(Disk disk, Host about, boolean withIncarnation) {
         long hash = mix(disk.remembered[about.id], disk.rememberedPeriod[about.id]);
+        hash = mix(hash, disk.rememberedProvisional >> about.id & 1);
         return mix(withIncarnation ? mix(hash, disk.rememberedProcesses >> about.id & 1) : 0, disk.vote == about.id);
     }
 

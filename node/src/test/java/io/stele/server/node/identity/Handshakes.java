@@ -85,7 +85,7 @@ final class Handshakes {
     }
 
     private void compare(World world, Host self, Host peer) {
-        long remembered = peer.disk.remembered[self.id];
+        long remembered = recalled(peer, self);
         switch (self.incarnation().compare(remembered, (peer.disk.rememberedProcesses & 1 << self.id) != 0)) {
             case ACKNOWLEDGED -> self.isAcknowledged = true;
             case DISK_ROLLED_BACK -> onRollback(world, self, peer);
@@ -94,8 +94,18 @@ final class Handshakes {
         }
     }
 
+    private static long recalled(Host witness, Host about) {
+        boolean isOfBootstrap =
+                (witness.disk.rememberedProvisional & ~witness.disk.rememberedProcesses & 1 << about.id) != 0;
+        return isOfBootstrap && !Incarnation.isComparableWithProvisional(about.reportTo(witness))
+                ? 0
+                : witness.disk.remembered[about.id];
+    }
+
     private static void record(Host self, Host peer) {
-        if (peer.incarnation().own() > self.disk.remembered[peer.id]) {
+        if (peer.incarnation().own() > recalled(self, peer)) {
+            self.disk.rememberedProvisional &= ~(1 << peer.id);
+            self.disk.rememberedProvisional |= peer.reportTo(self).origin().isProvisional() ? 1 << peer.id : 0;
             self.disk.remembered[peer.id] = peer.incarnation().own();
             self.disk.rememberedProcesses |= 1 << peer.id;
             witness(self, peer);

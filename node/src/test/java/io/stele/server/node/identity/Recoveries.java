@@ -81,6 +81,7 @@ final class Recoveries {
         List<Host> all = List.of(world.hosts);
         ContinueRule rule = new ContinueRule(
                 Membership.ofVoters(1, 2, 3),
+                List.of(),
                 all.stream().map(Recoveries::report).toList());
         if (flaw == Flaw.CONTINUES_FROM_ANY_MEMBER ? rule.awaitsLostWrites() : rule.permits(chosen.id + 1L)) {
             all.forEach(host -> world.takePart(host, chosen.origin()));
@@ -92,6 +93,7 @@ final class Recoveries {
             for (Host host : all) {
                 host.follow(rule.freeTerm());
                 host.disk.vote = host.id;
+                host.disk.incarnation = host.incarnation().pastGivenUpDisks();
             }
             Replication.lead(world, chosen, rule.freeTerm());
             chosen.leads = false;

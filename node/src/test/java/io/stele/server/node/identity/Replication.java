@@ -160,7 +160,7 @@ final class Replication {
     }
 
     void acknowledge(World world, Host leader, Host follower, int index) {
-        begin(MessageType.APPEND_REPLY, follower, leader, follower.term());
+        begin(MessageType.APPEND_REPLY, follower, leader, follower.term()).refused(follower.term() > leader.term());
         if (isStep(admission.decide(leader, follower.reportTo(leader), message, true))) {
             leader.follow(follower.term());
             boolean counts = leader.leads && leader.term() == follower.term();

@@ -22,7 +22,7 @@ final class ContinueRuleTest {
 
     @Test
     void shouldPreferTheLaterTermToTheLongerLog() {
-        ContinueRule rule = new ContinueRule(THREE, List.of(FIRST, SECOND, THIRD));
+        ContinueRule rule = new ContinueRule(THREE, List.of(), List.of(FIRST, SECOND, THIRD));
         assertEquals(List.of(false, false, true), List.of(rule.permits(1), rule.permits(2), rule.permits(3)));
         assertTrue(rule.explain(id -> "m" + id).contains("on m1, m2; m3 has the newest log (term 3, index 50)"));
     }
@@ -51,7 +51,7 @@ final class ContinueRuleTest {
     /** Rolled-back members of an older release answer no survey. */
     @Test
     void shouldNotRuleOutLostDataOnSilentMembers() {
-        String text = new ContinueRule(THREE, List.of(THIRD)).explain(id -> "m" + id);
+        String text = new ContinueRule(THREE, List.of(), List.of(THIRD)).explain(id -> "m" + id);
         assertTrue(text.startsWith("no answer from m1, m2"), text);
     }
 
@@ -67,9 +67,10 @@ final class ContinueRuleTest {
                         .get(random.nextInt(3));
                 reports.add(new MemberReport(id, 2 + random.nextInt(3), log, floor, random.nextInt(5) > 0, false));
             }
-            ContinueRule rule = new ContinueRule(Membership.ofVoters(1, 2, 3, 4, 5), reports);
+            ContinueRule rule = new ContinueRule(Membership.ofVoters(1, 2, 3, 4, 5), List.of(), reports);
             Collections.shuffle(reports, random);
-            assertEquals(rule.newest(), new ContinueRule(rule.membership(), reports).newest(), "seed " + seed);
+            assertEquals(
+                    rule.newest(), new ContinueRule(rule.membership(), List.of(), reports).newest(), "seed " + seed);
             if (rule.finding() == Finding.BLOCKED) {
                 blockedCount++;
                 MemberReport continued = voter(rule.newest().memberId(), rule.freeTerm(), 1, LogEnd.EMPTY);
@@ -84,7 +85,7 @@ final class ContinueRuleTest {
     }
 
     private static void assertRefuses(Finding expected, Membership membership, MemberReport... reports) {
-        ContinueRule rule = new ContinueRule(membership, List.of(reports));
+        ContinueRule rule = new ContinueRule(membership, List.of(), List.of(reports));
         assertEquals(expected, rule.finding());
         for (MemberReport report : reports) {
             assertFalse(rule.permits(report.memberId()));
