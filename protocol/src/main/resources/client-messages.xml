@@ -823,6 +823,8 @@
         <field name="durableTerm" id="20" type="int64" sinceVersion="4" description="Term of the last entry on the member's disk"/>
         <field name="durableIndex" id="21" type="int64" sinceVersion="4" description="Log index of that entry"/>
         <field name="fenced" id="22" type="uint8" sinceVersion="4" description="1: the member's state is damaged or has diverged"/>
+        <field name="originId" id="23" type="int64" sinceVersion="4" description="ID of the history to which that entry belongs"/>
+        <field name="originStatus" id="24" type="uint8" sinceVersion="4" description="0: legacy; 1: provisional; 2: settled"/>
         <data name="serverVersion" id="13" type="varText" description="Version of the server"/>
         <data name="storageVersion" id="14" type="varText" description="Version of the data directory's layout"/>
         <data name="errors" id="15" type="varText" description="Alarms and other problems, one line each"/>

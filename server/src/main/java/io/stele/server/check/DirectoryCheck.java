@@ -61,7 +61,8 @@ public final class DirectoryCheck {
 
     private void describeSurvivor(boolean pagesAreIntact) {
         Survivor stored = StoredSurvivor.read(files);
-        progress.accept("recovery: " + new Survivor(stored.log(), stored.isFenced() || !pagesAreIntact).describe());
+        progress.accept("recovery: "
+                + new Survivor(stored.origin(), stored.log(), stored.isFenced() || !pagesAreIntact).describe());
     }
 
     private boolean part(String name, Runnable check) {

@@ -28,13 +28,13 @@ public final class StoredSurvivor {
             if (e.kind() != StorageException.Kind.CORRUPT) {
                 throw e;
             }
-            return new Survivor(logged, true);
+            return new Survivor(Superblock.origin(files), logged, true);
         }
 
         // A start discards a WAL that does not continue from the checkpoint, unless the state is to be replaced.
         boolean isFenced = Superblock.isStateLost(files);
         boolean continues = (isFenced || wal.firstIndex() <= applied.index() + 1) && logged.isNewerThan(applied);
-        return new Survivor(continues ? logged : applied, isFenced);
+        return new Survivor(Superblock.origin(files), continues ? logged : applied, isFenced);
     }
 
     private static LogEnd applied(FileStore files) {

@@ -9,6 +9,7 @@ import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.MemberHistory;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.ApiError;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
@@ -147,9 +148,21 @@ public final class MemberConnection implements AutoCloseable {
         StatusReplyDecoder reply = new StatusReplyDecoder()
                 .wrapAndApplyHeader(call(request.limit(), StatusReplyDecoder.TEMPLATE_ID), 0, header);
         Survivor survivor = header.version() >= StatusReplyDecoder.durableTermSinceVersion()
-                ? new Survivor(new LogEnd(reply.durableTerm(), reply.durableIndex()), reply.fenced() != 0)
+                ? new Survivor(
+                        origin(reply.originId(), reply.originStatus()),
+                        new LogEnd(reply.durableTerm(), reply.durableIndex()),
+                        reply.fenced() != 0)
                 : null;
         return new Status(survivor, reply.flags().more());
+    }
+
+    /** The origin that another process has reported. */
+    public static ClusterOrigin origin(long id, int statusCode) throws IOException {
+        try {
+            return new ClusterOrigin(id, ClusterOrigin.Status.of(statusCode));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** The part of a member's status that a survey needs. Releases up to 0.6.0 report no survivor. */

@@ -84,13 +84,14 @@ public final class StoredMember {
             return new Data(true, known.clusterId(), id, !members.isEmpty(), null);
         }
         String url = own == null ? "an address of another roster" : PrintableText.of(String.join(",", own.peerUrls()));
-        LogEnd log = survivor(directory, walDirectory).log();
+        Survivor survivor = survivor(directory, walDirectory);
+        LogEnd log = survivor.log();
         return new Data(
                 true,
                 known.clusterId(),
                 id,
                 true,
-                new VolumeReport(known.clusterId(), id, url, log.term(), log.index(), voters));
+                new VolumeReport(known.clusterId(), id, url, log.term(), log.index(), voters, survivor.origin()));
     }
 
     /** For a recovery: adds the log on this pod's disk to a survey in which its member is stopped and others run. */

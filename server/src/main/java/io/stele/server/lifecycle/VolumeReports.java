@@ -1,8 +1,10 @@
 package io.stele.server.lifecycle;
 
 import io.stele.server.config.ListenUrl;
+import io.stele.server.join.MemberConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.VolumeReport;
+import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.PrintableText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -120,6 +122,8 @@ final class VolumeReports implements AutoCloseable {
         out.writeUTF(report.peerUrl());
         out.writeLong(report.lastTerm());
         out.writeLong(report.lastIndex());
+        out.writeLong(report.origin().id());
+        out.writeByte(report.origin().status().code());
         return bytes.toByteArray();
     }
 
@@ -130,6 +134,14 @@ final class VolumeReports implements AutoCloseable {
                     new ListedMember(in.readLong(), ListedMember.NO_POD, true, true, PrintableText.of(in.readUTF())));
         }
         return new VolumeReport(
-                in.readLong(), in.readLong(), PrintableText.of(in.readUTF()), in.readLong(), in.readLong(), voters);
+                in.readLong(),
+                in.readLong(),
+                PrintableText.of(in.readUTF()),
+                in.readLong(),
+                in.readLong(),
+                voters,
+                in.available() == 0
+                        ? ClusterOrigin.UNDRAWN
+                        : MemberConnection.origin(in.readLong(), in.readUnsignedByte()));
     }
 }

@@ -57,7 +57,7 @@ public final class Reports {
     }
 
     public void status(Envelope request) {
-        Survivor survivor = new Survivor(log.durableEnd(), state.isFenced());
+        Survivor survivor = new Survivor(log.origin(), log.durableEnd(), state.isFenced());
         encoder.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(request.correlationId())
                 .revision(state.machine().revision())
@@ -76,6 +76,8 @@ public final class Reports {
                 .clusterFeatureLevel(state.machine().featureLevel())
                 .durableTerm(survivor.log().term())
                 .durableIndex(survivor.log().index())
+                .originId(survivor.origin().id())
+                .originStatus((short) survivor.origin().status().code())
                 .fenced((short) (survivor.isFenced() ? 1 : 0));
         encoder.flags()
                 .clear()

@@ -2,6 +2,7 @@ package io.stele.server.lifecycle.rules;
 
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.server.node.survivor.LogEnd;
+import io.stele.storage.wal.ClusterOrigin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -101,13 +102,35 @@ public final class RecoveryRule {
     private static String newerVolume(VolumeReport own, List<String> lost, Survey survey) {
         Sighting newest = null;
         for (Sighting pod : survey.pods()) {
-            if (movesWith(pod, own)
-                    && !lost.contains(pod.name())
-                    && pod.volume().log().isNewerThan((newest == null ? own : newest.volume()).log())) {
+            if (!movesWith(pod, own)
+                    || lost.contains(pod.name())
+                    || addsNothing(own.origin(), pod.volume().origin())) {
+                continue;
+            }
+            if (isForeign(own.origin(), pod.volume().origin())) {
+                return foreignData(pod);
+            }
+            if (pod.volume().log().isNewerThan((newest == null ? own : newest.volume()).log())) {
                 newest = pod;
             }
         }
         return newest == null ? null : newest.name() + " has newer data; run the command in that pod";
+    }
+
+    /** A provisional member has taken no write, and its terms may be those of a forgotten bootstrap. */
+    private static boolean addsNothing(ClusterOrigin own, ClusterOrigin other) {
+        return !own.isProvisional() && other.isProvisional() && !other.equals(ClusterOrigin.UNDRAWN);
+    }
+
+    /** Terms and indexes order only the logs of one history. */
+    private static boolean isForeign(ClusterOrigin own, ClusterOrigin other) {
+        return !other.isProvisional() && !other.matches(own);
+    }
+
+    private static String foreignData(Sighting pod) {
+        return "the data of " + pod.name() + " has another origin (a bootstrap, restore or recovery of its own), so the"
+                + " logs do not show which is newer; run the command where the data that you want is, and name the"
+                + " members of the other origin in --lost";
     }
 
     private static String newerSurvivor(Sighting own, List<String> lost, Survey survey) {
@@ -135,6 +158,13 @@ public final class RecoveryRule {
                     + "; upgrade it, or compare them with 'stele check' and name the older members in --lost";
         }
 
+        ClusterOrigin origin = own.survivor().origin();
+        all.removeIf(pod -> addsNothing(origin, pod.survivor().origin()));
+        for (Sighting pod : all) {
+            if (isForeign(origin, pod.survivor().origin())) {
+                return foreignData(pod);
+            }
+        }
         all.sort(Comparator.comparing(pod -> pod.survivor().isFenced())); // of equals, name one that is intact
         Sighting newest = LogEnd.newest(all, pod -> pod.survivor().log());
         if (newest.name().equals(own.name())) {

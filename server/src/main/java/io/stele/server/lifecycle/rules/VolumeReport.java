@@ -1,6 +1,7 @@
 package io.stele.server.lifecycle.rules;
 
 import io.stele.server.node.survivor.LogEnd;
+import io.stele.storage.wal.ClusterOrigin;
 import java.util.List;
 
 /**
@@ -9,10 +10,17 @@ import java.util.List;
  * @param peerUrl where the volume's own member list has the member
  * @param lastTerm of the last intact entry in its log, as is the index
  * @param voters of the volume's own member list
+ * @param origin {@link ClusterOrigin#UNDRAWN} from releases up to 0.6.0, which report none
  */
 public record VolumeReport(
-        long clusterId, long memberId, String peerUrl, long lastTerm, long lastIndex, List<ListedMember> voters) {
-    public static final VolumeReport EMPTY = new VolumeReport(0, 0, "", 0, 0, List.of());
+        long clusterId,
+        long memberId,
+        String peerUrl,
+        long lastTerm,
+        long lastIndex,
+        List<ListedMember> voters,
+        ClusterOrigin origin) {
+    public static final VolumeReport EMPTY = new VolumeReport(0, 0, "", 0, 0, List.of(), ClusterOrigin.UNDRAWN);
 
     public VolumeReport {
         voters = List.copyOf(voters);

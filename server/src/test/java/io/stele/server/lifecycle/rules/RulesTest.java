@@ -10,6 +10,7 @@ import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
 import io.stele.server.lifecycle.rules.Sighting.State;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
+import io.stele.storage.wal.ClusterOrigin;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the model check does not ask: that the rules also allow what is safe, and cases beyond its depth. */
 class RulesTest {
+    private static final ClusterOrigin ORIGIN = new ClusterOrigin(7, ClusterOrigin.Status.SETTLED);
+
     @Test
     void shouldNotTakeVolumesThatWereEmptyInTurnForAnEmptyCluster() {
         BootstrapPermit permit = BootstrapPermit.open(2, 10).onReport(1, 7, 0);
@@ -113,11 +116,34 @@ class RulesTest {
             assertTrue(recoveryWithLogs(pods, log(2, 90), log(3, 50)).startsWith("p4 has newer data"));
             assertTrue(recoveryWithLogs(pods, log(3, 50), null).contains("an older release runs on p4"));
 
-            Survivor fenced = new Survivor(new LogEnd(3, 51), true);
+            Survivor fenced = new Survivor(ORIGIN, new LogEnd(3, 51), true);
             assertNull(recoveryWithLogs(pods, log(3, 51), fenced));
             assertTrue(recoveryWithLogs(pods, log(3, 50), fenced).contains("to give up those writes"));
             assertTrue(recoveryWithLogs(pods, fenced, log(3, 50)).startsWith("the state of p3 is damaged"));
         }
+    }
+
+    @Test
+    void shouldCompareOnlyTheLogsOfOneOrigin() {
+        ClusterOrigin recovered = new ClusterOrigin(8, ClusterOrigin.Status.SETTLED);
+        for (ClusterOrigin other : List.of(recovered, ClusterOrigin.LEGACY)) {
+            for (long term = 2; term <= 4; term++) {
+                Survivor foreign = new Survivor(other, new LogEnd(term, 50), false);
+                assertTrue(recoveryWithLogs("eeemm", log(3, 50), foreign).contains("p4 has another origin"));
+
+                Survey volumes = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), copy(2, term, 50, other)), 3);
+                assertTrue(refusal(Kind.MOVE, 0, volumes).contains("p2 has another origin"));
+                assertNull(refusal(Kind.MOVE, 0, volumes, "p2"));
+            }
+        }
+
+        Survivor provisional = new Survivor(recovered.with(ClusterOrigin.Status.PROVISIONAL), new LogEnd(9, 1), false);
+        assertNull(recoveryWithLogs("eeemm", log(3, 50), provisional));
+        assertNotNull(recoveryWithLogs("eeemm", provisional, log(3, 50)));
+
+        Sighting olderRelease = copy(2, 3, 51, ClusterOrigin.UNDRAWN);
+        Survey mixed = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), olderRelease), 3);
+        assertTrue(refusal(Kind.MOVE, 0, mixed).startsWith("p2 has newer data"));
     }
 
     @Test
@@ -181,7 +207,7 @@ class RulesTest {
     }
 
     private static Survivor log(long term, long index) {
-        return new Survivor(new LogEnd(term, index), false);
+        return new Survivor(ORIGIN, new LogEnd(term, index), false);
     }
 
     /** From p3, beside p4. */
@@ -193,10 +219,15 @@ class RulesTest {
     }
 
     private static Sighting copy(int pod, long term, long index) {
+        return copy(pod, term, index, ORIGIN);
+    }
+
+    private static Sighting copy(int pod, long term, long index, ClusterOrigin origin) {
         List<ListedMember> voters = IntStream.range(0, 3)
                 .mapToObj(i -> new ListedMember(i + 1, ListedMember.NO_POD, true, true, "old" + i))
                 .toList();
-        return Sighting.waiting("p" + pod, new VolumeReport(9, pod + 1, "http://old:2380", term, index, voters));
+        return Sighting.waiting(
+                "p" + pod, new VolumeReport(9, pod + 1, "http://old:2380", term, index, voters, origin));
     }
 
     private static String refusal(Kind kind, int self, Survey survey, String... lost) {

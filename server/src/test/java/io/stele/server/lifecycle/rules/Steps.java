@@ -10,6 +10,7 @@ import io.stele.server.lifecycle.rules.World.Revision;
 import io.stele.server.lifecycle.rules.World.Stop;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
+import io.stele.storage.wal.ClusterOrigin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -144,7 +145,7 @@ final class Steps {
 
     /** After a reboot, every member knows only that its checkpoint is committed. */
     private static Sighting atCheckpoint(Sighting pod) {
-        Survivor checkpoint = new Survivor(new LogEnd(0, 1), false);
+        Survivor checkpoint = new Survivor(ClusterOrigin.LEGACY, new LogEnd(0, 1), false);
         return new Sighting(
                 pod.name(),
                 pod.state(),

@@ -4,6 +4,7 @@ import io.stele.server.lifecycle.rules.Sighting.State;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
+import io.stele.storage.wal.ClusterOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -308,7 +309,7 @@ final class World {
     }
 
     private Survivor survivor(int pod) {
-        return new Survivor(pods[pod].hasState ? LOGS.get(pod) : LogEnd.EMPTY, false);
+        return new Survivor(ClusterOrigin.LEGACY, pods[pod].hasState ? LOGS.get(pod) : LogEnd.EMPTY, false);
     }
 
     private Data data(Pod pod) {
@@ -323,7 +324,8 @@ final class World {
                         "elsewhere",
                         pod.cluster,
                         0,
-                        members(cluster).stream().filter(ListedMember::isVoter).toList())
+                        members(cluster).stream().filter(ListedMember::isVoter).toList(),
+                        ClusterOrigin.LEGACY)
                 : null;
         return new Data(true, cluster.id, pod.memberId, pod.hasState, misplaced);
     }
