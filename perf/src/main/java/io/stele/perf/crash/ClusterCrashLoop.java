@@ -217,10 +217,19 @@ public final class ClusterCrashLoop {
         return what;
     }
 
-    private static void growIndexes(ProcessCluster cluster, int round) throws InterruptedException {
+    private void growIndexes(ProcessCluster cluster, int round) throws IOException, InterruptedException {
         for (int i = 0; i < cluster.count(); i++) {
             try (SteleClient member = connect(cluster, i)) {
-                StoreChurn.growIndex(member.kv(), round);
+                RegisterClient reader = registers(member);
+                long hitsBefore = StoreChurn.hitCount(cluster, i);
+                StoreChurn.growIndex(member.kv(), round, turn -> reader.read((int) (turn % KEYS), turn % 3 > 0));
+                long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+                while (StoreChurn.hitCount(cluster, i) == hitsBefore) {
+                    if (System.nanoTime() - deadlineNs > 0) {
+                        throw new BenchException("the I/O threads of member " + i + " have answered no read");
+                    }
+                    readAll(reader, true);
+                }
             }
         }
     }
