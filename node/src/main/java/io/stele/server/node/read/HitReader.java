@@ -78,6 +78,9 @@ public final class HitReader implements IoReader {
     /** The {@link #progress} at which the waiting reads were last checked; {@link Long#MAX_VALUE} if none waits. */
     private volatile long checkedProgress = Long.MAX_VALUE;
 
+    /** The node thread's: the {@link #progress} for which it has last woken the I/O thread. */
+    private long announcedProgress;
+
     public HitReader(Context context, Runnable wakeReader, Runnable wakeNode) {
         this.context = context;
         this.wakeReader = wakeReader;
@@ -295,8 +298,10 @@ public final class HitReader implements IoReader {
     /** Wakes the I/O thread if the wait of a read may have ended; on a tick, if any waits. Returns whether it did. */
     public boolean wakeIfDue(boolean isTick) {
         long checked = checkedProgress;
-        boolean isDue = checked != Long.MAX_VALUE && (isTick || checked != progress());
+        long progress = progress();
+        boolean isDue = checked != Long.MAX_VALUE && (isTick || (progress != checked && progress != announcedProgress));
         if (isDue) {
+            announcedProgress = progress;
             wakeReader.run();
         }
         return isDue;
