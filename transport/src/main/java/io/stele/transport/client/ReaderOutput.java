@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 /**
- * The replies of the {@link IoReader} on their way to one socket. Those of one turn share a buffer and a write.
+ * The replies of the {@link IoReader} on their way to one socket. Those of one turn share a system call.
  *
  * <p>They may take little memory. The reads of a client that does not keep up go to the node, whose budget for unsent
  * replies then applies. The network thread owns all state.
@@ -17,14 +17,18 @@ final class ReaderOutput implements ChannelFutureListener {
     /** The unsent bytes of all connections of a thread. */
     static final long THREAD_BYTES_MAX = MemoryBudget.THREAD_BYTES / 2;
 
-    /** A buffer is written when it has this length. A connection with twice as much unsent takes no further reply. */
-    private static final int BUFFER_LENGTH_MAX = 64 * 1024;
+    /** The unsent bytes of one connection. Half as many are offered to the socket before the turn ends. */
+    private static final int CONNECTION_BYTES_MAX = 128 * 1024;
+
+    /** One TLS record. With a small heap, Netty pools no longer buffer. */
+    private static final int BUFFER_LENGTH_MAX = 16 * 1024;
 
     private final ClientConnection connection;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final IntArrayQueue writtenCosts = new IntArrayQueue();
     private ByteBuf out;
     private int outCost;
+    private int lastLength;
     private int unsentBytes;
 
     ReaderOutput(ClientConnection connection) {
@@ -32,7 +36,7 @@ final class ReaderOutput implements ChannelFutureListener {
     }
 
     boolean hasCapacity() {
-        return unsentBytes < 2 * BUFFER_LENGTH_MAX && connection.loop.readerBytes < THREAD_BYTES_MAX;
+        return unsentBytes < CONNECTION_BYTES_MAX && connection.loop.readerBytes < THREAD_BYTES_MAX;
     }
 
     boolean isEmpty() {
@@ -41,17 +45,20 @@ final class ReaderOutput implements ChannelFutureListener {
 
     void append(DirectBuffer frame, int length) {
         int framed = FrameDescriptor.LENGTH_LENGTH + length;
+        if (out != null && out.writerIndex() + framed > BUFFER_LENGTH_MAX) {
+            write();
+        }
         if (out == null) {
-            out = connection.channel.alloc().directBuffer(framed);
+            out = connection.channel.alloc().directBuffer(Math.max(framed, lastLength));
         }
         out.ensureWritable(framed).writeIntLE(length);
         view.wrap(out.memoryAddress() + out.writerIndex(), length);
         view.putBytes(0, frame, 0, length);
         out.writerIndex(out.writerIndex() + length);
-        int cost = out.writerIndex() + Egress.BUFFER_COST;
+        int cost = out.capacity() + Egress.BUFFER_COST;
         count(cost - outCost);
         outCost = cost;
-        if (out.writerIndex() >= BUFFER_LENGTH_MAX) {
+        if (unsentBytes >= CONNECTION_BYTES_MAX / 2) {
             flush();
         }
     }
@@ -59,13 +66,18 @@ final class ReaderOutput implements ChannelFutureListener {
     /** Flushes the channel, also if there are no replies here. */
     void flush() {
         if (out != null) {
-            ByteBuf full = out;
-            out = null;
-            writtenCosts.addInt(outCost);
-            outCost = 0;
-            connection.channel.write(full).addListener(this);
+            write();
         }
         connection.channel.flush();
+    }
+
+    private void write() {
+        ByteBuf full = out;
+        out = null;
+        lastLength = Math.min(BUFFER_LENGTH_MAX, full.writerIndex());
+        writtenCosts.addInt(outCost);
+        outCost = 0;
+        connection.channel.write(full).addListener(this);
     }
 
     /** A write has completed or failed. Writes complete in order. */
