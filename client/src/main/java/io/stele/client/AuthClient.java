@@ -44,7 +44,7 @@ public final class AuthClient {
 
     Call<String> login(String user, String password) {
         Call<String> call = Call.of(client, client.writer().authenticate(user, password), false, ReplyReader::token);
-        call.isLogin = true;
+        call.request.isLogin = true;
 
         return call;
     }

@@ -5,17 +5,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The requests for which the connections have no capacity yet, in order. A network thread sends them as replies free
  * capacity, and then wakes their callers, so no caller polls and none has to be scheduled for the queue to move.
  *
- * <p>Keep-alives go first, then retries, then new requests. The timeout of a new request does not run while requests
- * ahead of it succeed, as if the caller had waited for a semaphore. A timeout that was set for the call always runs.
+ * <p>Requests that were admitted earlier go before new ones, and keep-alives lead each of the two queues. The timeout
+ * of a new request does not run while requests ahead of it succeed, as if the caller had waited for a semaphore. A
+ * timeout that was set for the call always runs.
  */
 final class Backlog {
+    static final String FULL = "the requests that wait for capacity take a quarter of the heap; see awaitCapacity";
+
+    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+
     /** A queued request. The latch {@code left} opens when the request leaves the queue. */
-    private record Entry(Call<?> call, boolean isNew, CountDownLatch left) {}
+    private record Entry(Request request, int length, boolean isNew, CountDownLatch left) {}
 
     private final Dispatcher dispatcher;
     private final Scheduler scheduler;
@@ -26,6 +32,7 @@ final class Backlog {
     /** Includes the entry that is being dispatched, so that a new request cannot overtake it. */
     private final AtomicInteger count = new AtomicInteger();
 
+    private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger drainsAsked = new AtomicInteger();
     private volatile boolean hasProgressed;
     private volatile long progressNs;
@@ -44,15 +51,30 @@ final class Backlog {
         return count.get() == 0;
     }
 
+    int count() {
+        return count.get();
+    }
+
+    /** Whether to refuse the requests of callers that cannot be blocked. */
+    boolean isFull() {
+        return bytes.get() > BYTES_MAX;
+    }
+
     /** Queues a request. The result opens when the request has been sent or has failed. */
-    synchronized CountDownLatch add(Call<?> call, boolean isNew) {
-        Entry entry = new Entry(call, isNew && !call.hasPriority && !call.hasOwnTimeout(), new CountDownLatch(1));
+    synchronized CountDownLatch add(Request request) {
+        boolean isNew = !request.isAdmitted && !request.isInternal;
+        bytes.addAndGet(request.length);
+        Entry entry = new Entry(
+                request,
+                request.length,
+                isNew && !request.hasPriority && !request.hasOwnTimeout(),
+                new CountDownLatch(1));
         if (count.getAndIncrement() == 0) {
             hasMixedTimeouts = false;
         }
-        hasMixedTimeouts |= call.hasOwnTimeout();
-        if (call.hasPriority) {
-            retries.addFirst(entry);
+        hasMixedTimeouts |= request.hasOwnTimeout();
+        if (request.hasPriority) {
+            (isNew ? arrivals : retries).addFirst(entry);
         } else {
             (isNew ? arrivals : retries).addLast(entry);
         }
@@ -100,8 +122,8 @@ final class Backlog {
     private boolean drain(ArrayDeque<Entry> queue, boolean hasCapacity, long nowNs) {
         for (Entry entry = poll(queue); entry != null; entry = poll(queue)) {
             if (isOver(entry, nowNs) || dispatcher.isClosed) {
-                fail(entry.call);
-            } else if (!hasCapacity || !dispatcher.dispatch(entry.call)) {
+                fail(entry.request);
+            } else if (!hasCapacity || !dispatcher.dispatch(entry.request)) {
                 putBack(queue, entry);
                 return false;
             }
@@ -120,27 +142,28 @@ final class Backlog {
             }
         }
         for (Entry entry : overdue) {
-            fail(entry.call);
+            fail(entry.request);
             onLeft(entry);
         }
     }
 
     private boolean isOver(Entry entry, long nowNs) {
-        if (entry.isNew && progressNs + timeoutNs - entry.call.deadlineNs > 0) {
-            entry.call.deadlineNs = progressNs + timeoutNs;
+        if (entry.isNew && progressNs + timeoutNs - entry.request.deadlineNs > 0) {
+            entry.request.deadlineNs = progressNs + timeoutNs;
         }
-        return entry.call.isOver(nowNs);
+        return entry.request.isOver(nowNs);
     }
 
-    private void fail(Call<?> call) {
+    private void fail(Request request) {
         if (!dispatcher.isClosed && dispatcher.isConnected()) {
-            Dispatcher.refuse(call);
+            dispatcher.refuse(request);
         } else {
-            dispatcher.giveUp(call);
+            dispatcher.giveUp(request);
         }
     }
 
     private void onLeft(Entry entry) {
+        bytes.addAndGet(-entry.length);
         count.decrementAndGet();
         entry.left.countDown();
     }

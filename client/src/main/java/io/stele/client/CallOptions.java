@@ -15,9 +15,13 @@ record CallOptions(long timeoutNs, RequestTracer tracer) {
     private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
     CallOptions withTimeout(Duration timeout) {
+        return new CallOptions(checkedNanos(timeout), tracer);
+    }
+
+    static long checkedNanos(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout must be positive, got " + timeout);
         }
-        return new CallOptions((timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout).toNanos(), tracer);
+        return (timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout).toNanos();
     }
 }

@@ -32,6 +32,11 @@ final class CallbackQueue {
         /** From this time on, the task does not wait for a blocked callback. */
         long deadlineNs();
 
+        /** The bytes of the result that the task holds. */
+        default int length() {
+            return 0;
+        }
+
         /** Wakes a thread that waits for this task's result and can take it without running a callback, if any. */
         default boolean wakeWaiter() {
             return false;
@@ -69,6 +74,8 @@ final class CallbackQueue {
 
     private final Executor threads;
     private final ArrayDeque<Task> queue = new ArrayDeque<>();
+    private final long bytesMax;
+    private long bytes;
     private long startedCount;
     private int replacedCount;
     private boolean isWatched;
@@ -82,7 +89,8 @@ final class CallbackQueue {
     /** Closed while new requests should wait for the callbacks of earlier ones; otherwise null. */
     private volatile CountDownLatch backlogGate;
 
-    CallbackQueue(Executor threads) {
+    CallbackQueue(Executor threads, long bytesMax) {
+        this.bytesMax = bytesMax;
         this.threads = threads;
     }
 
@@ -97,12 +105,17 @@ final class CallbackQueue {
     /** Queues a task. Call {@link #flush} after the last one of a batch. */
     synchronized void add(Task task) {
         queue.add(task);
+        bytes += task.length();
         if (!isBusy) {
             isBusy = true;
         }
-        if (queue.size() > BACKLOG_MAX && backlogGate == null) {
+        if (isFull() && backlogGate == null) {
             backlogGate = new CountDownLatch(1);
         }
+    }
+
+    private boolean isFull() {
+        return queue.size() > BACKLOG_MAX || bytes > bytesMax;
     }
 
     void execute(Runnable code, long deadlineNs) {
@@ -238,7 +251,8 @@ final class CallbackQueue {
                 self.isRunning = !self.isParked;
                 if (self.isRunning) {
                     startedCount++;
-                    if (queue.size() <= BACKLOG_MAX && backlogGate != null) {
+                    bytes -= queue.peek().length();
+                    if (backlogGate != null && !isFull()) {
                         openBacklogGate();
                     }
                     return queue.poll();

@@ -49,7 +49,7 @@ final class Callbacks implements Executor {
                 ? new ThreadPoolExecutor(
                         0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new)
                 : context.threads;
-        queue = new CallbackQueue(threads);
+        queue = new CallbackQueue(threads, context.inFlightBytesMax);
         stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
         executor = context.callbackExecutor;
         isDirect = context.directCallbacks;
@@ -150,13 +150,14 @@ final class Callbacks implements Executor {
         }
     }
 
-    void onFinished(Call<?> call, ErrorCode code) {
-        if (requestListeners.isEmpty() || call.isProbe) {
+    void onFinished(Request request, SteleException failure) {
+        if (requestListeners.isEmpty() || request.isProbe) {
             return;
         }
+        ErrorCode code = failure == null ? ErrorCode.OK : failure.code();
         long nowNs = scheduler.nanoTime();
-        long durationNs = nowNs - call.startNs;
-        String operation = call.operation();
+        long durationNs = nowNs - request.startNs;
+        String operation = request.operation();
         for (RequestListener listener : requestListeners) {
             queue.add(
                     new CallbackQueue.Action(() -> listener.onRequest(operation, code, durationNs), nowNs + timeoutNs));

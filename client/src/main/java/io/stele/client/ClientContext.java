@@ -17,16 +17,19 @@ import java.util.function.Supplier;
 /** The settings of a {@link SteleClient}. Do not modify them after connecting. */
 public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
+    private static final long IN_FLIGHT_BYTES_MAX = 512 << 20;
 
     private final List<String> urls = new ArrayList<>();
     final List<Consumer<ConnectionState>> connectionListeners = new ArrayList<>();
     final List<Consumer<ClusterState>> clusterListeners = new ArrayList<>();
     final List<RequestListener> requestListeners = new ArrayList<>();
+    final List<Consumer<Supplier<ClientStatistics>>> statisticsReaders = new ArrayList<>();
     List<Endpoint> endpoints = List.of();
     long connectTimeoutNs = Duration.ofSeconds(5).toNanos();
     long requestTimeoutNs = Duration.ofSeconds(10).toNanos();
     int connectionCount = 1;
     int inFlightMax = 1024;
+    long inFlightBytesMax = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
     int threadCount = 1;
     boolean useEpoll = true;
     boolean failFast;
@@ -203,6 +206,12 @@ public final class ClientContext {
         return this;
     }
 
+    /** Adds a reader, such as a metrics library, that is given {@link SteleClient#statistics} on connecting. */
+    public ClientContext statisticsReader(Consumer<Supplier<ClientStatistics>> reader) {
+        statisticsReaders.add(Objects.requireNonNull(reader));
+        return this;
+    }
+
     /** Reports each request as a span, and passes its context on to the server. Default: none. */
     public ClientContext tracer(RequestTracer value) {
         tracer = Objects.requireNonNull(value);
@@ -251,10 +260,29 @@ public final class ClientContext {
     }
 
     /**
-     * Whether a request beyond {@link #inFlightMax} fails at once with {@code RESOURCE_EXHAUSTED}. Otherwise the
-     * calling thread blocks, in order of arrival, until there is capacity. Its timeout does not run while the requests
-     * ahead of it succeed. The client's network and callback threads never block; their requests are queued. Default:
-     * false.
+     * The limit of the bytes of outstanding requests, which the last one may exceed. New requests also wait while
+     * replies of this length wait for their callbacks. Default: a sixteenth of the heap, and at most 32 MiB.
+     *
+     * @throws IllegalArgumentException unless it is between 1 byte and 512 MiB
+     */
+    public ClientContext inFlightBytesMax(long value) {
+        if (value < 1 || value > IN_FLIGHT_BYTES_MAX) {
+            throw new IllegalArgumentException("inFlightBytesMax must be between 1 and " + IN_FLIGHT_BYTES_MAX);
+        }
+        inFlightBytesMax = value;
+        return this;
+    }
+
+    /** Beyond the admitted requests, so that a keep-alive finds space behind them. */
+    int sendQueueCapacity() {
+        return (int) inFlightBytesMax + (4 << 20);
+    }
+
+    /**
+     * Whether a request beyond {@link #inFlightMax} or {@link #inFlightBytesMax} fails at once with {@code
+     * RESOURCE_EXHAUSTED}. Otherwise the calling thread blocks, in order of arrival, until there is capacity. Its
+     * timeout does not run while the requests ahead of it succeed. The client's network and callback threads never
+     * block; their requests are queued. Default: false.
      */
     public ClientContext failFast(boolean value) {
         failFast = value;

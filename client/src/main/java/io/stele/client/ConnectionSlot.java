@@ -79,11 +79,9 @@ final class ConnectionSlot implements SessionOwner {
     }
 
     /** Sends a call on the slot's session, or a read to any member. Returns a {@link SendResult}. */
-    int send(Call<?> call, Session current) {
-        int result = reads != null && call.isPointRead && current.supportsProbes()
-                ? reads.offer(call)
-                : SendResult.NOT_CONNECTED;
-        return result == SendResult.NOT_CONNECTED ? current.send(call, call, 0) : result;
+    int send(Request request, Session current) {
+        boolean isSpread = reads != null && request.isPointRead && current.supportsProbes() && reads.offer(request);
+        return isSpread ? SendResult.QUEUED : current.send(request, request, 0);
     }
 
     Session newSession(SessionOwner owner, Endpoint endpoint) {
@@ -117,7 +115,7 @@ final class ConnectionSlot implements SessionOwner {
 
     void onRepliesRead() {
         client.callbacks().queue().flush();
-        client.dispatcher.backlog.drain(); // the replies have freed capacity
+        client.dispatcher.onCapacity();
     }
 
     /** Whether streamed ranges use this connection. */
@@ -334,9 +332,8 @@ final class ConnectionSlot implements SessionOwner {
 
         @Override
         public void onReply(long token, DirectBuffer buffer, int offset, int length) {
-            MessageSequence reply = new MessageSequence().wrap(buffer, offset, length);
-            reply.next();
-            ReplyReader reader = new ReplyReader(queried.identity());
+            ReplyReader reader = new ReplyReader();
+            MessageSequence reply = reader.begin(queried.identity(), buffer, offset, length);
             long leaderId = reader.leaderId(reply);
             MemberListResult result = reader.members(reply);
             endpoints.learn(result.members(), leaderId, result.header());

@@ -38,9 +38,6 @@ final class DedupSessions {
     private static final int SESSION_OFFSET = ENCODED_LENGTH + PutRequestDecoder.sessionIdEncodingOffset();
     private static final int SEQUENCE_OFFSET = ENCODED_LENGTH + PutRequestDecoder.sequenceEncodingOffset();
 
-    /** Writes that may wait for a slot. Further ones meet the client's back pressure. */
-    private static final int WAITING_MAX = 1024;
-
     /** The delay before another attempt to open a session. */
     private static final long REOPEN_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -66,9 +63,8 @@ final class DedupSessions {
     private final SteleClient client;
     private final boolean isExactlyOnce;
     private final int sessionsMax;
-    private final int waitingMax;
     private final List<DedupSession> sessions = new ArrayList<>();
-    private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Request> waiting = new ArrayDeque<>();
     private boolean isOpening;
 
     /** The slots in doubt that have no fence under way. */
@@ -85,7 +81,6 @@ final class DedupSessions {
     DedupSessions(SteleClient client, ClientContext context) {
         this.client = client;
         isExactlyOnce = context.isExactlyOnce();
-        waitingMax = Math.min(WAITING_MAX, context.inFlightMax * context.connectionCount);
         sessionsMax = 1 + context.inFlightMax * context.connectionCount / 64;
     }
 
@@ -98,11 +93,11 @@ final class DedupSessions {
     }
 
     /** Whether a request is a write that is to be deduplicated. */
-    boolean appliesTo(Call<?> call) {
+    boolean appliesTo(Request request) {
         if (!isExactlyOnce) {
             return false;
         }
-        return switch (RequestFrame.templateId(call.request, 0)) {
+        return switch (RequestFrame.templateId(request.frame, 0)) {
             case PutRequestDecoder.TEMPLATE_ID,
                     DeleteRangeRequestDecoder.TEMPLATE_ID,
                     TxnRequestDecoder.TEMPLATE_ID,
@@ -111,19 +106,19 @@ final class DedupSessions {
                     LeaseRevokeRequestDecoder.TEMPLATE_ID,
                     IndexCreateRequestDecoder.TEMPLATE_ID,
                     IndexDropRequestDecoder.TEMPLATE_ID,
-                    AuthChangeRequestDecoder.TEMPLATE_ID -> call.isWrite;
+                    AuthChangeRequestDecoder.TEMPLATE_ID -> request.isWrite;
             default -> false;
         };
     }
 
     /** Numbers a write. Returns false if it must wait for a slot; it is then sent when it gets one. */
-    boolean assign(Call<?> call) {
+    boolean assign(Request request) {
         boolean mustOpen;
         synchronized (this) {
-            if (waiting.isEmpty() && !isResuming && (isUnsupported || take(call))) {
+            if (tryAssign(request)) {
                 return true;
             }
-            waiting.add(call);
+            waiting.add(request);
             mustOpen = !isResuming && mustOpen();
         }
         if (mustOpen) {
@@ -133,9 +128,9 @@ final class DedupSessions {
         return false;
     }
 
-    /** Whether another write may wait for a slot. */
-    synchronized boolean hasRoom() {
-        return waiting.size() < waitingMax;
+    /** Numbers a write if it need not wait. */
+    synchronized boolean tryAssign(Request request) {
+        return waiting.isEmpty() && !isResuming && (isUnsupported || take(request));
     }
 
     private boolean mustOpen() {
@@ -144,25 +139,25 @@ final class DedupSessions {
         return mustOpen;
     }
 
-    private boolean take(Call<?> call) {
+    private boolean take(Request request) {
         if (hasDoubts()) {
             return false;
         }
         for (int i = sessions.size() - 1; i >= 0; i--) {
             DedupSession session = sessions.get(i);
             if (!session.free.isEmpty()) {
-                number(call, session, session.free.popInt());
+                number(request, session, session.free.popInt());
                 return true;
             }
         }
         return false;
     }
 
-    private static void number(Call<?> call, DedupSession session, int slot) {
-        call.dedupSession = session;
-        call.dedupSlot = slot;
-        call.request.putLong(SESSION_OFFSET, session.id, LITTLE_ENDIAN);
-        call.request.putLong(SEQUENCE_OFFSET, session.nextSequences[slot], LITTLE_ENDIAN);
+    private static void number(Request request, DedupSession session, int slot) {
+        request.dedupSession = session;
+        request.dedupSlot = slot;
+        request.frame.putLong(SESSION_OFFSET, session.id, LITTLE_ENDIAN);
+        request.frame.putLong(SEQUENCE_OFFSET, session.nextSequences[slot], LITTLE_ENDIAN);
         session.nextSequences[slot] += session.nextSequences.length;
     }
 
@@ -171,13 +166,13 @@ final class DedupSessions {
     }
 
     /** The write will not be sent again, but may still be applied. */
-    void doubt(Call<?> call) {
+    void doubt(Request request) {
         synchronized (this) {
-            if (!call.dedupSession.isLost) { // the cluster rejects every write of a lost session
-                doubtful.add(new Slot(call.dedupSession, call.dedupSlot));
+            if (!request.dedupSession.isLost) { // the cluster rejects every write of a lost session
+                doubtful.add(new Slot(request.dedupSession, request.dedupSlot));
             }
-            call.dedupSession = null;
-            if (waiting.isEmpty() || call.isFence) {
+            request.dedupSession = null;
+            if (waiting.isEmpty() || request.isFence) {
                 return;
             }
         }
@@ -192,17 +187,17 @@ final class DedupSessions {
                 return;
             }
             for (Slot slot : doubtful) {
-                Call<?> call = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
-                call.isFence = true;
-                call.isProbe = true;
-                number(call, slot.session, slot.index);
-                fences.add(call);
+                Call<?> fence = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
+                fence.request.isFence = true;
+                fence.request.isProbe = true;
+                number(fence.request, slot.session, slot.index);
+                fences.add(fence);
             }
             doubtful.clear();
             fenceCount += fences.size();
         }
-        for (Call<?> call : fences) {
-            var unused = client.startInternal(call).whenComplete((revoked, failure) -> onFenceEnded(failure));
+        for (Call<?> fence : fences) {
+            var unused = client.startInternal(fence).whenComplete((revoked, failure) -> onFenceEnded(failure));
         }
     }
 
@@ -230,23 +225,23 @@ final class DedupSessions {
     }
 
     /** Frees the slot of a write that will not be sent again. Returns whether to {@link #resume}. */
-    synchronized boolean release(Call<?> call) {
-        if (call.dedupSession != null) {
-            call.dedupSession.free.addInt(call.dedupSlot);
-            call.dedupSession = null;
+    synchronized boolean release(Request request) {
+        if (request.dedupSession != null) {
+            request.dedupSession.free.addInt(request.dedupSlot);
+            request.dedupSession = null;
         }
         return !waiting.isEmpty();
     }
 
     /** The cluster has evicted this write's session. */
-    void lost(Call<?> call) {
+    void lost(Request request) {
         boolean mustOpen;
         synchronized (this) {
-            call.dedupSession.isLost = true;
-            sessions.remove(call.dedupSession);
-            call.request.putLong(SESSION_OFFSET, 0, LITTLE_ENDIAN); // it may be sent again without a number
-            call.request.putLong(SEQUENCE_OFFSET, 0, LITTLE_ENDIAN);
-            call.dedupSession = null;
+            request.dedupSession.isLost = true;
+            sessions.remove(request.dedupSession);
+            request.frame.putLong(SESSION_OFFSET, 0, LITTLE_ENDIAN); // it may be sent again without a number
+            request.frame.putLong(SEQUENCE_OFFSET, 0, LITTLE_ENDIAN);
+            request.dedupSession = null;
             mustOpen = !waiting.isEmpty() && mustOpen();
         }
         if (mustOpen) {
@@ -260,11 +255,11 @@ final class DedupSessions {
     }
 
     /** Moves waiting writes that timed out or were cancelled to {@code late}. Returns whether any still wait. */
-    synchronized boolean expire(long nowNs, List<Call<?>> late) {
-        waiting.removeIf(call -> {
-            boolean isOver = call.isOver(nowNs);
+    synchronized boolean expire(long nowNs, List<Request> late) {
+        waiting.removeIf(request -> {
+            boolean isOver = request.isOver(nowNs);
             if (isOver) {
-                late.add(call);
+                late.add(request);
             }
             return isOver;
         });
@@ -273,14 +268,14 @@ final class DedupSessions {
 
     private void open() {
         byte[] request = client.writer().openSession(new SecureRandom().nextLong());
-        Call<OpenedSession> call = new Call<>(client, request, false) {
+        Call<OpenedSession> opening = new Call<>(client, request, false) {
             // Not a write, so it is retried: a duplicate session is harmless.
             @Override
             OpenedSession decode(ReplyReader reader, MessageSequence reply) {
                 return reader.openSession(reply);
             }
         };
-        var unused = client.startInternal(call).whenComplete(this::opened);
+        var unused = client.startInternal(opening).whenComplete(this::opened);
     }
 
     private void opened(OpenedSession opened, Throwable failure) {
@@ -309,7 +304,7 @@ final class DedupSessions {
         }
         boolean mustOpen;
         while (true) {
-            Call<?> next;
+            Request next;
             synchronized (this) {
                 if (waiting.isEmpty() || !(isUnsupported || take(waiting.peek()))) {
                     isResuming = false;
@@ -329,11 +324,11 @@ final class DedupSessions {
 
     /** The writes would be denied for the same reason, so report it now instead of a timeout later. */
     private void failWaiting(SteleException cause) {
-        List<Call<?>> denied;
+        List<Request> denied;
         synchronized (this) {
             denied = List.copyOf(waiting);
             waiting.clear();
         }
-        denied.forEach(call -> client.dispatcher.failWaiting(call, cause));
+        denied.forEach(request -> client.dispatcher.failWaiting(request, cause));
     }
 }

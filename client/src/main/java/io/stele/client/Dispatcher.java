@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Takes each request to a connection: it admits it, holds it while there is no connection, and retries it. */
 final class Dispatcher {
@@ -30,12 +31,15 @@ final class Dispatcher {
     private final ConnectionSlot[] connectionSlots;
     final DedupSessions dedupSessions;
     final Backlog backlog;
+    final Capacity capacity;
+    final AtomicLong retryCount = new AtomicLong();
+    private final ConcurrentLinkedQueue<CompletableFuture<Void>> capacityWaiters = new ConcurrentLinkedQueue<>();
 
     /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */
-    private final Set<Call<?>> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<Request> waiting = ConcurrentHashMap.newKeySet();
 
     /** The waiting requests that need a connection. */
-    private final ConcurrentLinkedQueue<Call<?>> parked = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Request> parked = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isWatching = new AtomicBoolean();
     volatile boolean isClosed;
@@ -45,29 +49,74 @@ final class Dispatcher {
         this.context = context;
         this.connector = connector;
         this.connectionSlots = connectionSlots;
+        capacity = new Capacity(context);
         backlog = new Backlog(this, context.scheduler, context.requestTimeoutNs);
         dedupSessions = new DedupSessions(client, context);
     }
 
-    void admit(Call<?> call) {
+    void admit(Request request) {
         CallbackQueue queue = client.callbacks().queue();
         if (queue.isBacklogged()
                 && !isClosed
-                && !call.hasPriority
-                && (context.failFast || (mayBlock() && !queue.awaitBacklog(call.deadlineNs)))) {
-            call.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests wait for their callbacks");
+                && !request.hasPriority
+                && (context.failFast || (mayBlock() && !queue.awaitBacklog(request.deadlineNs)))) {
+            request.fail(
+                    ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests wait for their callbacks");
             return;
         }
-        if ((backlog.isEmpty() || call.hasPriority) && dispatch(call)) {
+        if ((backlog.isEmpty() || request.hasPriority) && dispatch(request)) {
             return;
         }
-        if (context.failFast && !isClosed) {
-            refuse(call);
-            return;
+        boolean mayRefuse = !isClosed && !request.isAdmitted;
+        if (mayRefuse && context.failFast) {
+            refuse(request);
+        } else if (mayRefuse && !request.hasPriority && !mayBlock() && backlog.isFull()) {
+            request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, Backlog.FULL);
+        } else {
+            CountDownLatch left = enqueue(request);
+            if (mayBlock() && !context.failFast) {
+                Backlog.await(left);
+            }
         }
-        CountDownLatch left = enqueue(call, true);
-        if (mayBlock()) {
-            Backlog.await(left);
+    }
+
+    /** Admits a request for which {@link #hasCapacity} held when its encoding began. Never blocks. */
+    void admitClaimed(Request request) {
+        capacity.acquire(request.length);
+        request.isAdmitted = true;
+        if (!dispatch(request)) {
+            enqueue(request);
+        }
+    }
+
+    /** Whether a new request would be admitted at once. A closed client fails it at once. */
+    boolean hasCapacity() {
+        return isClosed || (backlog.isEmpty() && capacity.isAvailable());
+    }
+
+    CompletableFuture<Void> awaitCapacity() {
+        if (admitsFutures()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> available = client.newCompoundFuture();
+        capacityWaiters.add(available);
+        onCapacity();
+        watchDeadlines();
+        return available;
+    }
+
+    private boolean admitsFutures() {
+        return isClosed || (hasCapacity() && !client.callbacks().queue().isBacklogged());
+    }
+
+    /** Requests may have ended. */
+    void onCapacity() {
+        backlog.drain();
+        while (!capacityWaiters.isEmpty() && admitsFutures()) {
+            CompletableFuture<Void> waiter = capacityWaiters.poll();
+            if (waiter != null) {
+                client.callbacks().execute(() -> waiter.complete(null));
+            }
         }
     }
 
@@ -76,40 +125,47 @@ final class Dispatcher {
         return client.mayBlock() && !Unblocked.isInside();
     }
 
-    /** Numbers a write if necessary and sends the request. Returns false if there is no capacity. */
-    boolean dispatch(Call<?> call) {
-        if (!dedupSessions.appliesTo(call) || isClosed || call.dedupSession != null) {
-            return send(call, false);
+    /** Admits a request, numbers a write if necessary, and sends it. Returns false if there is no capacity. */
+    boolean dispatch(Request request) {
+        if (!request.isAdmitted && !request.isInternal && !isClosed) {
+            if (!capacity.tryAcquire(request.length, request.hasPriority)) {
+                return false;
+            }
+            request.isAdmitted = true;
+            try {
+                request.writer.appendDeferredValue(request);
+            } catch (OutOfMemoryError e) {
+                request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "cannot encode the request: " + e);
+                return true;
+            }
         }
-        if (!dedupSessions.hasRoom()) {
-            return false;
+        if (!dedupSessions.appliesTo(request)
+                || isClosed
+                || request.dedupSession != null
+                || dedupSessions.tryAssign(request)) {
+            return send(request);
         }
-        waiting.add(call); // before numbering it, since another thread may then send it
-        if (dedupSessions.assign(call)) {
-            return !waiting.remove(call) || send(call, true);
+        waiting.add(request); // before numbering it, since another thread may then send it
+        if (dedupSessions.assign(request)) {
+            return !waiting.remove(request) || send(request);
         }
         watchDeadlines();
         return true;
     }
 
     /** Sends a request that was admitted earlier, or queues it ahead of new ones. Never blocks. */
-    void submit(Call<?> call) {
-        boolean wasAdmitted = waiting.remove(call); // before sending it, since a failure may add it again
-        if (call.future.isSettled()) { // cancelled: it must not overwrite the caller's later writes
-            settled(call, true, call.isUncertain());
-            call.onDropped();
-        } else if (send(call, wasAdmitted || call.isInternal)) {
-            return;
-        } else if (context.failFast && !call.isUncertain() && !call.isInternal) {
-            refuse(call);
-        } else {
-            enqueue(call, false);
+    void submit(Request request) {
+        waiting.remove(request); // before sending it, since a failure may add it again
+        if (request.isSettled()) { // cancelled: it must not overwrite the caller's later writes
+            request.drop(true, request.isUncertain());
+        } else if (!send(request)) {
+            enqueue(request);
         }
     }
 
-    private CountDownLatch enqueue(Call<?> call, boolean isNew) {
+    private CountDownLatch enqueue(Request request) {
         boolean isFirst = backlog.isEmpty();
-        CountDownLatch left = backlog.add(call, isNew);
+        CountDownLatch left = backlog.add(request);
         if (isFirst) { // the last reply may have arrived since the failed dispatch
             connector.execute(backlog::drain);
         }
@@ -118,46 +174,43 @@ final class Dispatcher {
     }
 
     /** Returns false if there is no capacity. Otherwise the request is sent, waits for a connection or has failed. */
-    private boolean send(Call<?> call, boolean wasAdmitted) {
+    private boolean send(Request request) {
         if (isClosed) {
-            giveUp(call);
+            giveUp(request);
             return true;
         }
-        int result = trySend(call);
+        int use = request.use();
+        int result = trySend(request);
         if (result == SendResult.QUEUED) {
             if (isClosed) { // the network thread may have ended
-                call.fail(ErrorCode.CANCELLED, Outcome.UNKNOWN, SteleClient.CLOSED);
+                request.fail(use, ErrorCode.CANCELLED, Outcome.UNKNOWN, SteleClient.CLOSED);
             }
             return true;
         }
-        if (result == SendResult.BACK_PRESSURED || !(wasAdmitted || mayWait())) {
+        if (result == SendResult.BACK_PRESSURED) {
             return false;
         }
-        park(call);
+        park(request);
         return true;
     }
 
-    /** While disconnected, as many requests may wait as the connections would carry. */
-    private boolean mayWait() {
-        return waiting.size() < context.inFlightMax * context.connectionCount;
-    }
-
-    static void refuse(Call<?> call) {
-        call.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests in flight");
+    void refuse(Request request) {
+        request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, capacity.shortage());
     }
 
     /** Fails a request that is on no connection. */
-    void giveUp(Call<?> call) {
+    void giveUp(Request request) {
         if (isClosed) {
-            call.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
+            request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
         } else {
-            call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, isConnected() ? NO_LEADER : client.cannotConnect());
+            request.fail(
+                    ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, isConnected() ? NO_LEADER : client.cannotConnect());
         }
     }
 
-    private int trySend(Call<?> call) {
+    private int trySend(Request request) {
         int result = SendResult.NOT_CONNECTED;
-        int first = connectionSlots.length == 1 ? 0 : Math.floorMod(call.threadId, connectionSlots.length);
+        int first = connectionSlots.length == 1 ? 0 : Math.floorMod(request.threadId, connectionSlots.length);
         for (int i = 0; i < connectionSlots.length; i++) {
             ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
             Session session = slot.session();
@@ -165,24 +218,24 @@ final class Dispatcher {
                 continue;
             }
             ServerIdentity identity = session.identity();
-            if (call.request.capacity() > identity.frameLengthMax()) {
+            if (request.frame.capacity() > identity.frameLengthMax()) {
                 ApiError error = ApiError.REQUEST_TOO_LARGE;
-                call.fail(error.code(), Outcome.NOT_APPLIED, error.text());
+                request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
-            if (call.isLogin && !session.supportsAuth()) {
+            if (request.isLogin && !session.supportsAuth()) {
                 ApiError error = ApiError.AUTH_NOT_ENABLED;
-                call.fail(error.code(), Outcome.NOT_APPLIED, error.text());
+                request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
-            if (call.needsIndexes && !session.supportsIndexes()) {
-                call.fail(ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(identity));
+            if (request.needsIndexes && !session.supportsIndexes()) {
+                request.fail(ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(identity));
                 return SendResult.QUEUED;
             }
-            call.identity = identity;
-            call.authToken = client.authenticator().token();
-            call.isLost = false;
-            result = slot.send(call, session);
+            request.identity = identity;
+            request.authToken = client.authenticator().token();
+            request.isLost = false;
+            result = slot.send(request, session);
             if (result == SendResult.QUEUED) {
                 return result;
             }
@@ -191,9 +244,9 @@ final class Dispatcher {
     }
 
     /** Holds a request until a connection opens. */
-    private void park(Call<?> call) {
-        waiting.add(call);
-        parked.add(call);
+    private void park(Request request) {
+        waiting.add(request);
+        parked.add(request);
         if (isConnected()) { // a connection opened after the failed attempt
             sendParked();
         }
@@ -212,37 +265,38 @@ final class Dispatcher {
     /** Tries each currently parked request once. It may be parked again. */
     void sendParked() {
         for (int i = parked.size(); i > 0; i--) {
-            Call<?> call = parked.poll();
-            if (call == null) {
+            Request request = parked.poll();
+            if (request == null) {
                 return;
             }
-            submitSoon(call);
+            submitSoon(request);
         }
     }
 
     /** Submits from a later task on a network thread, because the current connection may be closing. */
-    private void submitSoon(Call<?> call) {
-        connector.schedule(() -> submit(call), 0);
+    private void submitSoon(Request request) {
+        connector.schedule(() -> submit(request), 0);
     }
 
     /** Sends a read again as an ordinary request. Runs no application code. */
-    void repeatOnLeader(Call<?> call) {
-        call.isPointRead = false;
-        call.restart();
-        waiting.add(call);
-        submitSoon(call);
+    void repeatOnLeader(Request request) {
+        retryCount.incrementAndGet();
+        request.isPointRead = false;
+        request.restart();
+        waiting.add(request);
+        submitSoon(request);
     }
 
     /** Retries a refused request with exponential backoff and jitter. */
-    private void retryLater(Call<?> call) {
-        long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(call.attemptCount, 10));
-        call.attemptCount++;
-        waiting.add(call);
+    private void retryLater(Request request) {
+        long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(request.attemptCount, 10));
+        request.attemptCount++;
+        waiting.add(request);
         long delayNs = context.scheduler.random(ceilingNs / 2, ceilingNs + 1);
-        if (call.hasOwnTimeout()) {
-            delayNs = Math.max(0, Math.min(delayNs, call.deadlineNs - context.scheduler.nanoTime()));
+        if (request.hasOwnTimeout()) {
+            delayNs = Math.max(0, Math.min(delayNs, request.deadlineNs - context.scheduler.nanoTime()));
         }
-        connector.schedule(() -> submit(call), delayNs);
+        connector.schedule(() -> submit(request), delayNs);
         if (isClosed) { // the network thread may have ended
             failWaiting();
         }
@@ -264,53 +318,53 @@ final class Dispatcher {
             return;
         }
         long nowNs = context.scheduler.nanoTime();
-        List<Call<?>> late = new ArrayList<>();
+        List<Request> late = new ArrayList<>();
         boolean mustWatch = dedupSessions.expire(nowNs, late);
         for (int i = parked.size(); i > 0; i--) {
-            Call<?> call = parked.poll();
-            if (call != null && call.isOver(nowNs)) {
-                late.add(call);
-            } else if (call != null) {
-                parked.add(call);
+            Request request = parked.poll();
+            if (request != null && request.isOver(nowNs)) {
+                late.add(request);
+            } else if (request != null) {
+                parked.add(request);
                 mustWatch = true;
             }
         }
-        for (Call<?> call : late) {
-            waiting.remove(call);
-            giveUp(call);
+        for (Request request : late) {
+            waiting.remove(request);
+            giveUp(request);
         }
         if (!parked.isEmpty() && isConnected()) { // a connection opened during the loop above
             sendParked();
         }
-        backlog.drain();
+        onCapacity();
         backlog.expire(nowNs);
-        if (mustWatch || !backlog.isEmpty()) {
+        if (mustWatch || !backlog.isEmpty() || !capacityWaiters.isEmpty()) {
             watchDeadlines();
         }
     }
 
     /** Retries a failed attempt if that is safe and the deadline allows it. Returns false otherwise. */
-    boolean retry(Call<?> call, ErrorCode code, Outcome outcome, String text) {
-        boolean isNew = !call.isUncertain();
+    boolean retry(Request request, ErrorCode code, Outcome outcome, String text) {
+        boolean isNew = !request.isUncertain();
         if (outcome == Outcome.UNKNOWN) {
-            call.onUncertain();
+            request.onUncertain();
         }
-        if (isClosed || outcome == Outcome.APPLIED || call.deadlineNs - context.scheduler.nanoTime() <= 0) {
+        if (isClosed || outcome == Outcome.APPLIED || request.deadlineNs - context.scheduler.nanoTime() <= 0) {
             return false;
         }
-        if (!call.isLogin
-                && client.authenticator().canRecover(call.authToken, text)
-                && call.tokenRefreshCount++ < Authenticator.REFRESHES_MAX) {
-            retryWithNewToken(call);
+        if (!request.isLogin
+                && client.authenticator().canRecover(request.authToken, text)
+                && request.tokenRefreshCount++ < Authenticator.REFRESHES_MAX) {
+            retryWithNewToken(request);
             return true;
         }
-        if (code == ErrorCode.ABORTED && call.dedupSession != null) {
-            dedupSessions.lost(call);
-            boolean again = isNew && outcome == Outcome.NOT_APPLIED && !call.isFence;
+        if (code == ErrorCode.ABORTED && request.dedupSession != null) {
+            dedupSessions.lost(request);
+            boolean again = isNew && outcome == Outcome.NOT_APPLIED && !request.isFence;
             if (again) {
-                waiting.add(call);
-                if (dedupSessions.assign(call)) {
-                    submitSoon(call);
+                waiting.add(request);
+                if (dedupSessions.assign(request)) {
+                    submitSoon(request);
                 } else {
                     watchDeadlines();
                 }
@@ -320,35 +374,35 @@ final class Dispatcher {
         boolean needsOtherMember = context.isCluster() && text.equals(ApiError.NOT_FOR_LEARNER.text());
         boolean isTransient =
                 code == ErrorCode.UNAVAILABLE || needsOtherMember || text.equals(ApiError.TOO_MANY_REQUESTS.text());
-        if (!isTransient || !(outcome == Outcome.NOT_APPLIED || call.isRepeatable())) {
+        if (!isTransient || !(outcome == Outcome.NOT_APPLIED || request.isRepeatable())) {
             return false;
         }
-        if (call.isLost) {
-            waiting.add(call);
-            submitSoon(call);
+        if (request.isLost) {
+            waiting.add(request);
+            submitSoon(request);
         } else {
-            retryLater(call);
+            retryLater(request);
         }
         return true;
     }
 
     /** The write keeps its session and sequence, so an earlier attempt that did succeed is not applied twice. */
-    private void retryWithNewToken(Call<?> call) {
-        waiting.add(call);
+    private void retryWithNewToken(Request request) {
+        waiting.add(request);
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
         var unusedLogin = client.authenticator()
-                .refresh(call.authToken)
+                .refresh(request.authToken)
                 .handle((done, failure) ->
                         failure == null ? refreshed.complete(null) : refreshed.completeExceptionally(failure));
         context.scheduler.unlessDone(
                 refreshed,
-                call.deadlineNs - context.scheduler.nanoTime(),
+                request.deadlineNs - context.scheduler.nanoTime(),
                 () -> refreshed.completeExceptionally(Logins.timedOut()));
         var unused = refreshed.whenComplete((done, failure) -> {
             if (failure == null) {
-                retryLater(call);
+                retryLater(request);
             } else {
-                failWaiting(call, failure instanceof SteleException e ? e : Logins.timedOut());
+                failWaiting(request, failure instanceof SteleException e ? e : Logins.timedOut());
             }
         });
     }
@@ -358,18 +412,21 @@ final class Dispatcher {
      *
      * @param isInDoubt whether a write in that slot may still be applied
      */
-    void settled(Call<?> call, boolean hasFailed, boolean isInDoubt) {
-        if (!hasFailed && !call.hasPriority) {
+    void settled(Request request, boolean hasFailed, boolean isInDoubt) {
+        if (request.isAdmitted) {
+            capacity.release(request.length);
+        }
+        if (!hasFailed && !request.hasPriority) {
             backlog.onProgress();
         }
-        if (call.dedupSession == null) {
+        if (request.dedupSession == null) {
             return;
         }
         if (isInDoubt) {
-            dedupSessions.doubt(call);
+            dedupSessions.doubt(request);
             return;
         }
-        boolean mustResume = dedupSessions.release(call);
+        boolean mustResume = dedupSessions.release(request);
         if (mustResume && hasFailed) {
             connector.schedule(() -> dedupSessions.resume(false), 0); // the current connection may be closing
         } else if (mustResume) {
@@ -377,22 +434,22 @@ final class Dispatcher {
         }
     }
 
-    void failWaiting(Call<?> call, SteleException cause) {
-        if (waiting.remove(call)) {
-            call.fail(cause.code(), Outcome.NOT_APPLIED, cause.getMessage());
+    void failWaiting(Request request, SteleException cause) {
+        if (waiting.remove(request)) {
+            request.fail(cause.code(), Outcome.NOT_APPLIED, cause.getMessage());
         }
     }
 
-    /** Fails the requests that are on no connection. {@link Call#fail} accounts for their earlier attempts. */
+    /** Fails the requests that are on no connection. {@link Request#fail} accounts for their earlier attempts. */
     void failWaiting() {
-        List<Call<?>> calls = new ArrayList<>(waiting);
-        calls.sort(Comparator.comparingLong(call -> call.startNs));
-        for (Call<?> call : calls) {
-            if (waiting.remove(call)) {
-                call.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
+        List<Request> requests = new ArrayList<>(waiting);
+        requests.sort(Comparator.comparingLong(request -> request.startNs));
+        for (Request request : requests) {
+            if (waiting.remove(request)) {
+                request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
             }
         }
-        backlog.drain();
+        onCapacity();
     }
 
     /** Closes the deduplication sessions, as a best effort: the cluster evicts unused ones anyway. */

@@ -78,7 +78,7 @@ final class GetAll {
         long remainingNs = deadlineNs - client.scheduler().nanoTime();
         if (remainingNs <= 0 || result.isDone()) {
             return CompletableFuture.failedFuture(
-                    new SteleException(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, Call.TIMED_OUT));
+                    new SteleException(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, Request.TIMED_OUT));
         }
         List<Op> gets = new ArrayList<>(count);
         keys.subList(from, Math.min(keys.size(), from + count)).forEach(key -> gets.add(Op.get(key, at)));

@@ -97,7 +97,7 @@ final class History {
                 client.writer().leaseTimeToLive(0, false),
                 false,
                 (reader, reply) -> reader.leaseTimeToLive(reply).header());
-        call.isProbe = true;
+        call.request.isProbe = true;
         var unused = client.startInternal(call).whenComplete((header, failure) -> {
             report(header == null ? null : compare(header.revision(), expected, count));
             finish(failure instanceof SteleException e && e.isTransient());

@@ -81,7 +81,7 @@ public final class IndexClient {
     private CompletableFuture<IndexResult> start(byte[] request, boolean isWrite) {
         Call<IndexResult> call =
                 Call.of(client, request, isWrite, (reader, reply) -> IndexFrames.read(reader, reply, namespace));
-        call.needsIndexes = true;
+        call.request.needsIndexes = true;
         return client.start(call, callOptions);
     }
 }

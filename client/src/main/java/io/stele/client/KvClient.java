@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.TimingsFlag;
 import java.time.Duration;
@@ -10,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -77,12 +77,15 @@ public sealed class KvClient permits NamespacedKv {
         return new IndexClient(client, Bytes.EMPTY, callOptions);
     }
 
-    private byte[] encoded(Op op) {
-        byte[] request = client.writer().request(op);
+    /** Timings describe the stages of an ordinary request, so a timed read is one. */
+    private <R> CompletableFuture<R> start(Call<R> call) {
+        Request request = call.request;
+        request.writer.seal(request);
         if (timed) {
-            TimingsFlag.set(new HeapBuffer(request), 0);
+            TimingsFlag.set(request.frame, 0);
+            request.isPointRead = false;
         }
-        return request;
+        return request.client.start(call, callOptions);
     }
 
     /** Creates a view that shares the other's connections. */
@@ -99,19 +102,26 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-        return put(key, value, options, UnaryOperator.identity());
+        return put(key, value, OperationWriter::deferValue, options, UnaryOperator.identity());
     }
 
     /** A namespace translates results as they are decoded: a stage would have to wait for other callbacks. */
-    CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options, UnaryOperator<PutResult> translation) {
-        byte[] request = encoded(new Op.Put(key, value, options));
-        Call<PutResult> call = new Call<>(client, request, true) {
+    <V> CompletableFuture<PutResult> put(
+            Bytes key,
+            V value,
+            BiConsumer<OperationWriter, V> encoder,
+            PutOptions options,
+            UnaryOperator<PutResult> translation) {
+        Request request = client.requests.take();
+        request.writer.beginPut(key, options);
+        encoder.accept(request.writer, value);
+        Call<PutResult> call = new Call<>(request) {
             @Override
             PutResult decode(ReplyReader reader, MessageSequence reply) {
                 return translation.apply(reader.put(reply));
             }
         };
-        return client.start(call, callOptions);
+        return start(call);
     }
 
     public CompletableFuture<GetResult> get(String key) {
@@ -137,8 +147,9 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     <R> CompletableFuture<R> get(Bytes key, GetOptions options, Function<GetResult, R> translation) {
-        byte[] request = encoded(new Op.Get(key, options));
-        Call<R> call = new Call<>(client, request, false) {
+        Request request = client.requests.take();
+        request.writer.get(key, options);
+        Call<R> call = new Call<>(request) {
             private List<KeyValue> pairs;
 
             @Override
@@ -150,9 +161,9 @@ public sealed class KvClient permits NamespacedKv {
             }
 
             @Override
-            boolean restart() {
+            public boolean restart() {
                 pairs = null;
-                return super.restart();
+                return true;
             }
 
             @Override
@@ -160,15 +171,7 @@ public sealed class KvClient permits NamespacedKv {
                 return translation.apply(reader.get(reply, pairs));
             }
         };
-        call.needsIndexes = options.selector() != null;
-        return startRead(call);
-    }
-
-    /** Timings describe the stages of an ordinary request, so a timed read is one. */
-    private <R> CompletableFuture<R> startRead(Call<R> call) {
-        client.writer().describe(call);
-        call.isPointRead &= !timed;
-        return client.start(call, callOptions);
+        return start(call);
     }
 
     public CompletableFuture<GetAllResult> getAll(String... keys) {
@@ -194,9 +197,9 @@ public sealed class KvClient permits NamespacedKv {
      * the first pair. It uses a separate connection, so wait for writes that it should see.
      */
     public CompletableFuture<StreamResult> stream(Bytes key, GetOptions options, KeyValueHandler handler) {
-        byte[] request = encoded(new Op.Get(key, options));
-        SteleClient streams = client.streams();
-        Call<StreamResult> call = new Call<>(streams, request, false) {
+        Request request = client.streams().requests.take();
+        request.writer.get(key, options);
+        Call<StreamResult> call = new Call<>(request) {
             private boolean isStarted;
 
             @Override
@@ -206,8 +209,8 @@ public sealed class KvClient permits NamespacedKv {
             }
 
             @Override
-            boolean restart() {
-                return !isStarted && super.restart();
+            public boolean restart() {
+                return !isStarted;
             }
 
             @Override
@@ -215,10 +218,7 @@ public sealed class KvClient permits NamespacedKv {
                 return reader.stream(reply, handler);
             }
         };
-        call.needsIndexes = options.selector() != null;
-        client.writer().describe(call);
-        call.isPointRead = false;
-        return streams.start(call, callOptions);
+        return start(call);
     }
 
     public CompletableFuture<DeleteResult> delete(String key) {
@@ -234,14 +234,15 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options, UnaryOperator<DeleteResult> translation) {
-        byte[] request = encoded(new Op.Delete(key, options));
-        Call<DeleteResult> call = new Call<>(client, request, true) {
+        Request request = client.requests.take();
+        request.writer.op(new Op.Delete(key, options), 1);
+        Call<DeleteResult> call = new Call<>(request) {
             @Override
             DeleteResult decode(ReplyReader reader, MessageSequence reply) {
                 return translation.apply(reader.delete(reply));
             }
         };
-        return client.start(call, callOptions);
+        return start(call);
     }
 
     /** Starts building a transaction. */
@@ -255,27 +256,15 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     CompletableFuture<TxnResult> commit(Op.Txn txn, UnaryOperator<TxnResult> translation) {
-        byte[] request = encoded(txn);
-        Call<TxnResult> call = new Call<>(client, request, !isReadOnly(txn)) {
+        Request request = client.requests.take();
+        request.writer.op(txn, 1);
+        Call<TxnResult> call = new Call<>(request) {
             @Override
             TxnResult decode(ReplyReader reader, MessageSequence reply) {
                 return translation.apply(reader.txn(reply));
             }
         };
-        return startRead(call);
-    }
-
-    private static boolean isReadOnly(Op.Txn txn) {
-        return areGets(txn.success()) && areGets(txn.failure());
-    }
-
-    private static boolean areGets(List<Op> ops) {
-        for (Op op : ops) {
-            if (!(op instanceof Op.Get)) {
-                return false;
-            }
-        }
-        return true;
+        return start(call);
     }
 
     /** Discards the history before this revision. With {@code physical}, completes only when it has been removed. */

@@ -57,7 +57,7 @@ public sealed class LeaseClient permits NamespacedLease {
     private Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
         byte[] request = client.writer().leaseKeepAlive(leaseId);
         Call<LeaseKeepAliveResult> call = Call.of(client, request, false, ReplyReader::leaseKeepAlive);
-        call.hasPriority = true;
+        call.request.hasPriority = true;
         return call;
     }
 

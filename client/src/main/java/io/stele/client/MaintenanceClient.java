@@ -85,8 +85,8 @@ public final class MaintenanceClient {
             }
 
             @Override
-            boolean restart() {
-                return length == 0 && super.restart();
+            public boolean restart() {
+                return length == 0;
             }
 
             @Override

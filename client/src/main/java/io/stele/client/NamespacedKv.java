@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
@@ -37,10 +38,16 @@ final class NamespacedKv extends KvClient {
     }
 
     @Override
-    CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options, UnaryOperator<PutResult> translation) {
+    <V> CompletableFuture<PutResult> put(
+            Bytes key,
+            V value,
+            BiConsumer<OperationWriter, V> encoder,
+            PutOptions options,
+            UnaryOperator<PutResult> translation) {
         return whole.put(
                 namespace.key(key, KeyRange.ONE),
                 value,
+                encoder,
                 options,
                 result -> translation.apply(namespace.without(result)));
     }

@@ -25,7 +25,7 @@ final class ReadRound implements ReplyHandler {
     private final ReadFlags flags = new ReadFlags();
 
     /** An element is null once its call has left the round. */
-    private final List<Call<?>> reads = new ArrayList<>();
+    private final List<Request> reads = new ArrayList<>();
 
     /** The index in the router's list of rounds. */
     int place;
@@ -49,16 +49,16 @@ final class ReadRound implements ReplyHandler {
     }
 
     /** Sends reads of one kind. All have begun by now, so the probes are sent after they began. */
-    void read(List<Call<?>> calls, boolean isSerializable) {
-        reader = members.chooseReader(isSerializable, calls.size());
+    void read(List<Request> requests, boolean isSerializable) {
+        reader = members.chooseReader(isSerializable, requests.size());
         if (!isSerializable) {
             members.chooseProbed(reader, probes.probed);
         }
         isConfirmed = isSerializable;
         boolean isProbed = sendProbes();
-        for (int i = 0; i < calls.size(); i++) {
-            reads.add(calls.get(i));
-            if (!isProbed || !send(calls.get(i), i)) {
+        for (int i = 0; i < requests.size(); i++) {
+            reads.add(requests.get(i));
+            if (!isProbed || !send(requests.get(i), i)) {
                 repeat(i);
             }
         }
@@ -97,15 +97,15 @@ final class ReadRound implements ReplyHandler {
         return dueCount == probes.probed.size();
     }
 
-    private boolean send(Call<?> call, int index) {
-        call.identity = reader.session.identity();
-        if (call.request.capacity() > call.identity.frameLengthMax()) {
+    private boolean send(Request request, int index) {
+        request.identity = reader.session.identity();
+        if (request.frame.capacity() > request.identity.frameLengthMax()) {
             return false;
         }
-        if (!call.isSerializable) {
-            flags.confirmedByClient(call.request, true);
+        if (!request.isSerializable) {
+            flags.confirmedByClient(request.frame, true);
         }
-        if (reader.session.send(call, this, index) != SendResult.QUEUED) {
+        if (reader.session.send(request, this, index) != SendResult.QUEUED) {
             return false;
         }
         reader.dueReadCount++;
@@ -116,7 +116,7 @@ final class ReadRound implements ReplyHandler {
 
     @Override
     public void onReply(long token, DirectBuffer buffer, int offset, int length) {
-        Call<?> answered = null;
+        Request answered = null;
         synchronized (router) {
             hasHeard = true;
             if (token < 0) {
@@ -136,7 +136,7 @@ final class ReadRound implements ReplyHandler {
     }
 
     /** Returns the call if this frame is its whole result, and stands. */
-    private Call<?> onResult(int index, DirectBuffer buffer, int offset, int length) {
+    private Request onResult(int index, DirectBuffer buffer, int offset, int length) {
         boolean isLast = !ReplySplitter.isPartial(buffer, offset);
         if (dueReadCount == reads.size()) {
             reader.onRoundTrip(router.nanoTime() - sentNs);
@@ -144,17 +144,17 @@ final class ReadRound implements ReplyHandler {
         if (isLast) {
             onReadEnded();
         }
-        Call<?> call = reads.get(index);
-        if (call == null) {
+        Request request = reads.get(index);
+        if (request == null) {
             return null;
         }
         reader.onServed();
-        if (call.isTooOld(buffer, offset)) {
+        if (request.isTooOld(buffer, offset)) {
             reader.onBehind();
             repeat(index);
-        } else if (isLast && isConfirmed && !call.hasFrames()) {
+        } else if (isLast && isConfirmed && !request.hasFrames()) {
             return take(index);
-        } else if (!call.hold(buffer, offset, length)) {
+        } else if (!request.hold(buffer, offset, length)) {
             repeat(index);
         } else if (isLast && isConfirmed) {
             router.onReady(take(index));
@@ -214,7 +214,7 @@ final class ReadRound implements ReplyHandler {
     }
 
     /** Moves the calls that have timed out to {@code late}, and repeats the others if the round has stalled. */
-    void expire(long nowNs, long patienceNs, List<Call<?>> late) {
+    void expire(long nowNs, long patienceNs, List<Request> late) {
         if (isOverdue) {
             return;
         }
@@ -257,17 +257,16 @@ final class ReadRound implements ReplyHandler {
     }
 
     private void repeat(int index) {
-        Call<?> call = reads.set(index, null);
-        if (call != null) {
-            if (!call.isSerializable) {
-                flags.confirmedByClient(call.request, false);
+        Request request = take(index);
+        if (request != null) {
+            if (!request.isSerializable) {
+                flags.confirmedByClient(request.frame, false);
             }
-            router.repeat(call);
+            router.repeat(request);
         }
     }
 
-    private Call<?> take(int index) {
-        router.onLeft();
+    private Request take(int index) {
         return reads.set(index, null);
     }
 

@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.transport.SendResult;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,20 +25,19 @@ final class ReadRouter {
     private final Connector connector;
     private final ReadConnections connections;
     private final ReadMembers members = new ReadMembers();
-    private final List<Call<?>> linearizable = new ArrayList<>();
-    private final List<Call<?>> serializable = new ArrayList<>();
+    private final List<Request> linearizable = new ArrayList<>();
+    private final List<Request> serializable = new ArrayList<>();
 
     /** The calls whose held results stand. */
-    private final ArrayDeque<Call<?>> ready = new ArrayDeque<>();
+    private final ArrayDeque<Request> ready = new ArrayDeque<>();
 
     /** The first {@link #openCount} await replies, and the others are free. */
     private final List<ReadRound> rounds = new ArrayList<>();
 
-    private final List<Call<?>> late = new ArrayList<>();
+    private final List<Request> late = new ArrayList<>();
     private final Runnable flush = this::flush;
     private final Runnable sweep = this::sweep;
     private int openCount;
-    private int callCount;
     private long surveyNs;
     private long surveyedRevision;
     private long sweptNs;
@@ -56,29 +54,25 @@ final class ReadRouter {
         connections = new ReadConnections(slot, this, connector, context.scheduler);
     }
 
-    /** Returns a {@link SendResult}; {@code NOT_CONNECTED} if the read has to be an ordinary request. */
-    int offer(Call<?> call) {
-        int result = SendResult.NOT_CONNECTED;
+    /** Returns false if the read has to be an ordinary request. */
+    boolean offer(Request request) {
+        boolean isTaken;
         synchronized (this) {
             if (!hasRead) {
                 hasRead = true;
                 connector.schedule(this::start, SURVEY_INTERVAL_NS);
             }
-            if (callCount >= context.inFlightMax) {
-                return SendResult.BACK_PRESSURED;
+            isTaken = !isClosed && members.canServe(request.isSerializable);
+            if (isTaken) {
+                (request.isSerializable ? serializable : linearizable).add(request);
             }
-            if (!isClosed && members.canServe(call.isSerializable)) {
-                (call.isSerializable ? serializable : linearizable).add(call);
-                callCount++;
-                result = SendResult.QUEUED;
-            }
-            if (isFlushDue || (result != SendResult.QUEUED && !isSurveyDue(call.startNs))) {
-                return result;
+            if (isFlushDue || (!isTaken && !isSurveyDue(request.startNs))) {
+                return isTaken;
             }
             isFlushDue = true;
         }
         connector.execute(flush);
-        return result;
+        return isTaken;
     }
 
     private void start() {
@@ -135,16 +129,16 @@ final class ReadRouter {
         send(serializable, true);
     }
 
-    private void send(List<Call<?>> calls, boolean isSerializable) {
-        if (calls.isEmpty()) {
+    private void send(List<Request> requests, boolean isSerializable) {
+        if (requests.isEmpty()) {
             return;
         }
         if (!isClosed && members.canServe(isSerializable)) {
-            openRound().read(calls, isSerializable);
+            openRound().read(requests, isSerializable);
         } else {
-            calls.forEach(this::repeat);
+            requests.forEach(this::repeat);
         }
-        calls.clear();
+        requests.clear();
     }
 
     private boolean isSurveyDue(long nowNs) {
@@ -181,7 +175,7 @@ final class ReadRouter {
     }
 
     private void sweep() {
-        List<Call<?>> timedOut;
+        List<Request> timedOut;
         synchronized (this) {
             long nowNs = nanoTime();
             for (int i = 0; i < openCount; i++) {
@@ -199,17 +193,17 @@ final class ReadRouter {
             timedOut = List.copyOf(late);
             late.clear();
         }
-        timedOut.forEach(call -> call.fail(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, Call.TIMED_OUT));
+        timedOut.forEach(request -> request.fail(ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, Request.TIMED_OUT));
     }
 
     /** Call without the lock. */
     void deliverReady() {
-        for (Call<?> call = pollReady(); call != null; call = pollReady()) {
-            call.deliverFrames();
+        for (Request request = pollReady(); request != null; request = pollReady()) {
+            request.deliverFrames();
         }
     }
 
-    private synchronized Call<?> pollReady() {
+    private synchronized Request pollReady() {
         return ready.poll();
     }
 
@@ -228,17 +222,12 @@ final class ReadRouter {
         surveyedRevision = leadersRevision;
     }
 
-    void onReady(Call<?> call) {
-        ready.add(call);
+    void onReady(Request request) {
+        ready.add(request);
     }
 
-    void onLeft() {
-        callCount--;
-    }
-
-    void repeat(Call<?> call) {
-        onLeft();
-        client.dispatcher.repeatOnLeader(call);
+    void repeat(Request request) {
+        client.dispatcher.repeatOnLeader(request);
     }
 
     void recycle(ReadRound round) {

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * in {@code get} or {@code join} and no stage is attached, that thread completes it instead: blocking calls pay for no
  * extra thread switch, and return even while a callback is blocked or is itself the caller.
  */
-final class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
+class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
     private final BooleanSupplier inProducerThread;
 
     private final Callbacks callbacks;
@@ -24,6 +24,7 @@ final class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue
     private final boolean followsHandler;
 
     private long deadlineNs;
+    private int replyLength;
     private T value;
     private Throwable failure;
 
@@ -42,20 +43,21 @@ final class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue
         this.followsHandler = followsHandler;
     }
 
-    /** Stores the outcome without completing the future. Returns false if there already was one. */
-    synchronized boolean settle(T result, Throwable cause, long requestDeadlineNs) {
-        if (hasOutcome) {
-            return false;
-        }
+    /** Stores the outcome without completing the future. Call it once. */
+    void settle(T result, Throwable cause, long requestDeadlineNs) {
         value = result;
         failure = cause;
         deadlineNs = requestDeadlineNs;
         hasOutcome = true;
-        return true;
     }
 
-    boolean isSettled() {
-        return hasOutcome || isDone();
+    void addLength(int length) {
+        replyLength = (int) Math.min(Integer.MAX_VALUE, (long) replyLength + length);
+    }
+
+    @Override
+    public int length() {
+        return replyLength;
     }
 
     @Override

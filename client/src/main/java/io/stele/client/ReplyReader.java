@@ -1,6 +1,5 @@
 package io.stele.client;
 
-import io.stele.client.KeyValueHandler.KeyValueView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplyDecoder;
@@ -45,9 +44,8 @@ import org.agrona.DirectBuffer;
 /**
  * Decodes replies into results. Each method expects the sequence at the reply's message, and leaves it after its parts.
  */
-final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyValueView {
+final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
     private static final int TIMINGS_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + TimingsDecoder.BLOCK_LENGTH;
-    private static final int LENGTH_LENGTH = KeyValueDecoder.keyHeaderLength();
 
     /** A deduplication session that the server has opened. */
     record OpenedSession(long id, int slotCount) {}
@@ -57,17 +55,19 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
         D wrap(DirectBuffer buffer, int offset, int blockLength, int version);
     }
 
-    private final ServerIdentity identity;
-    private final KeyValueDecoder pair = new KeyValueDecoder();
-    private Optional<Timings> timings = Optional.empty();
-    private DirectBuffer buffer;
-    private int keyOffset;
-    private int keyLength;
-    private int valueOffset;
-    private int valueLength;
+    private final MessageSequence messages = new MessageSequence();
+    private final PairView pair = new PairView();
+    private ServerIdentity identity;
+    private Optional<Timings> timings;
 
-    ReplyReader(ServerIdentity identity) {
-        this.identity = identity;
+    /** The last header, which the parts of a transaction and the reads of one revision share. */
+    private Header lastHeader;
+
+    /** Returns the reply's messages, positioned on the first. */
+    MessageSequence begin(ServerIdentity server, DirectBuffer buffer, int offset, int length) {
+        identity = server;
+        timings = Optional.empty();
+        return messages.first(buffer, offset, length);
     }
 
     /** Reads the stage timings at the end of a reply whose request asked for them. Errors have none. */
@@ -99,14 +99,12 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
 
     @Override
     protected OpResult toRange(Head head, List<KeyValue> pairs, long count, boolean more) {
-        return new GetResult(
-                header(head.revision(), head.raftTerm()), Collections.unmodifiableList(pairs), count, more);
+        return new GetResult(header(head.revision(), head.raftTerm()), pairs, count, more);
     }
 
     @Override
     protected OpResult toDelete(Head head, long deleted, List<KeyValue> previous) {
-        return new DeleteResult(
-                header(head.revision(), head.raftTerm()), deleted, Collections.unmodifiableList(previous));
+        return new DeleteResult(header(head.revision(), head.raftTerm()), deleted, previous);
     }
 
     @Override
@@ -137,7 +135,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     StreamResult stream(MessageSequence reply, KeyValueHandler handler) {
         RangeReplyDecoder decoder = range(reply);
         for (long remaining = decoder.kvCount(); remaining > 0; remaining--) {
-            handler.onPair(nextPair(reply));
+            handler.onPair(pair.next(reply));
         }
         return new StreamResult(
                 header(decoder.revision(), decoder.raftTerm()),
@@ -348,7 +346,7 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
         var decoder = decode(reply, LeaseTimeToLiveReplyDecoder.TEMPLATE_ID, new LeaseTimeToLiveReplyDecoder()::wrap);
         List<Bytes> keys = new ArrayList<>();
         for (long remaining = decoder.kvCount(); remaining > 0; remaining--) {
-            keys.add(nextPair(reply).copy().key());
+            keys.add(pair.next(reply).copy().key());
         }
         return new LeaseTimeToLiveResult(
                 header(decoder.revision(), decoder.raftTerm()),
@@ -371,72 +369,14 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyV
     }
 
     Header header(long revision, long raftTerm) {
-        return new Header(identity.clusterId(), identity.memberId(), revision, raftTerm, timings);
-    }
-
-    private ReplyReader nextPair(MessageSequence reply) {
-        reply.next(KeyValueDecoder.TEMPLATE_ID);
-        buffer = reply.buffer();
-        pair.wrap(buffer, reply.bodyOffset(), reply.blockLength(), reply.version());
-        keyLength = pair.keyLength();
-        keyOffset = pair.limit() + LENGTH_LENGTH;
-        pair.skipKey();
-        valueLength = pair.valueLength();
-        valueOffset = pair.limit() + LENGTH_LENGTH;
-        return this;
-    }
-
-    @Override
-    public DirectBuffer buffer() {
-        return buffer;
-    }
-
-    @Override
-    public int keyOffset() {
-        return keyOffset;
-    }
-
-    @Override
-    public int keyLength() {
-        return keyLength;
-    }
-
-    @Override
-    public int valueOffset() {
-        return valueOffset;
-    }
-
-    @Override
-    public int valueLength() {
-        return valueLength;
-    }
-
-    @Override
-    public long createRevision() {
-        return pair.createRevision();
-    }
-
-    @Override
-    public long modRevision() {
-        return pair.modRevision();
-    }
-
-    @Override
-    public long version() {
-        return pair.version();
-    }
-
-    @Override
-    public long lease() {
-        return pair.lease();
-    }
-
-    @Override
-    public KeyValue copy() {
-        byte[] key = new byte[keyLength];
-        byte[] value = new byte[valueLength];
-        buffer.getBytes(keyOffset, key);
-        buffer.getBytes(valueOffset, value);
-        return toPair(key, value, pair);
+        if (lastHeader == null
+                || lastHeader.revision() != revision
+                || lastHeader.raftTerm() != raftTerm
+                || lastHeader.memberId() != identity.memberId()
+                || lastHeader.clusterId() != identity.clusterId()
+                || !lastHeader.timings().equals(timings)) {
+            lastHeader = new Header(identity.clusterId(), identity.memberId(), revision, raftTerm, timings);
+        }
+        return lastHeader;
     }
 }

@@ -40,7 +40,7 @@ final class Session implements ServerHandler {
      * Further slots for lease renewals. Requests chained in callbacks retake each freed slot at once, and would
      * otherwise let a lease expire.
      */
-    private static final int RENEWALS_MAX = 64;
+    static final int RENEWALS_MAX = 64;
 
     private static final int PROBES_SCHEMA_VERSION_MIN = 4;
     private static final int RAW_PUT_LENGTH_MAX = 64 * 1024;
@@ -104,6 +104,7 @@ final class Session implements ServerHandler {
     private ServerIdentity identity;
     private ConnectionToken credentials;
     private volatile InetAddress address;
+    private final Runnable sweep = this::sweep;
     private int sentCount;
     private boolean isSweeping;
 
@@ -197,9 +198,9 @@ final class Session implements ServerHandler {
     }
 
     /** Likewise for a call, which fits the server's frame limit. */
-    int send(Call<?> call, ReplyHandler handler, long token) {
+    int send(Request call, ReplyHandler handler, long token) {
         Pending pending = take(inFlightMax + (call.hasPriority ? RENEWALS_MAX : 0), call.isWrite, handler, token);
-        return send(call.request, 0, call.request.capacity(), pending, call.sendsTrace() ? call.span.parent() : null);
+        return send(call.frame, 0, call.frame.capacity(), pending, call.sendsTrace() ? call.span.parent() : null);
     }
 
     /** Probes have as many slots again, so that they take none from the application. */
@@ -349,7 +350,7 @@ final class Session implements ServerHandler {
             Pending pending = usedSlots.get(i);
             if (pending.isSent
                     && (pending.handler instanceof ReadRound
-                            || (pending.handler instanceof Call<?> call && call.isRepeatable() && call.restart()))) {
+                            || (pending.handler instanceof Request call && call.isRepeatable() && call.restart()))) {
                 fail(pending, ErrorCode.UNAVAILABLE, "no answer in time from " + endpoint);
             }
         }
@@ -386,14 +387,14 @@ final class Session implements ServerHandler {
         }
         pending.isSent = true;
         pending.sentNs = nowNs;
-        pending.deadlineNs = pending.handler instanceof Call<?> call ? call.deadlineNs : nowNs + timeoutNs;
+        pending.deadlineNs = pending.handler instanceof Request call ? call.deadlineNs : nowNs + timeoutNs;
         if (sentCount++ == 0) {
             heardNs = nowNs;
         }
         if (!isSweeping) {
             isSweeping = true;
             sweptNs = nowNs;
-            connection.schedule(this::sweep, SWEEP_INTERVAL_NS);
+            connection.schedule(sweep, SWEEP_INTERVAL_NS);
         }
     }
 
@@ -412,7 +413,7 @@ final class Session implements ServerHandler {
         }
         ReplyHandler handler = pending.handler;
         long token = pending.token;
-        if (handler instanceof Call<?> call && isTooOld(call, buffer, offset)) {
+        if (handler instanceof Request call && isTooOld(call, buffer, offset)) {
             verifyHistory();
             owner.onSuspect(this);
             done(pending);
@@ -452,11 +453,11 @@ final class Session implements ServerHandler {
     }
 
     private static boolean isRaw(ReplyHandler handler) {
-        return !(handler instanceof Call || handler instanceof ReadRound);
+        return !(handler instanceof Request || handler instanceof ReadRound);
     }
 
     /** etcd is exempt, because its gRPC proxy answers from a cache, with the revision of the cached reply. */
-    private boolean isTooOld(Call<?> call, DirectBuffer reply, int offset) {
+    private boolean isTooOld(Request call, DirectBuffer reply, int offset) {
         return call.isTooOld(reply, offset)
                 && !isEtcd()
                 && (RequestFrame.templateId(reply, offset) != ErrorReplyDecoder.TEMPLATE_ID
@@ -481,7 +482,7 @@ final class Session implements ServerHandler {
 
     private void restartTimeout(Pending pending) {
         pending.deadlineNs = connectionSlot.nanoTime()
-                + (pending.handler instanceof Call<?> call && call.hasOwnTimeout() ? call.ownTimeoutNs : timeoutNs);
+                + (pending.handler instanceof Request call && call.hasOwnTimeout() ? call.ownTimeoutNs : timeoutNs);
     }
 
     @Override
@@ -545,7 +546,7 @@ final class Session implements ServerHandler {
         ReplyHandler handler = pending.handler;
         long token = pending.token;
         releaseSlot(pending);
-        if (handler instanceof Call<?> call) {
+        if (handler instanceof Request call) {
             call.isLost = true;
         }
         handler.onFailure(
@@ -582,7 +583,7 @@ final class Session implements ServerHandler {
         }
         if (wasPaused && !hasWaited) { // replies may be waiting unread in the socket
             hasWaited = true;
-            connection.schedule(this::sweep, SWEEP_INTERVAL_NS);
+            connection.schedule(sweep, SWEEP_INTERVAL_NS);
             return;
         }
         hasWaited = false;
@@ -595,7 +596,7 @@ final class Session implements ServerHandler {
             Pending pending = usedSlots.get(i);
             if (pending.isSent && pending.deadlineNs - nowNs < 0 && !detachCall(pending)) {
                 isDead |= !isHeld(pending) && heardNs - pending.sentNs <= 0;
-                fail(pending, ErrorCode.DEADLINE_EXCEEDED, Call.TIMED_OUT);
+                fail(pending, ErrorCode.DEADLINE_EXCEEDED, Request.TIMED_OUT);
             }
         }
         if (owner.watchesSilence() && sentCount > 0) {
@@ -605,7 +606,7 @@ final class Session implements ServerHandler {
         }
         isSweeping = sentCount > 0;
         if (isSweeping) {
-            connection.schedule(this::sweep, SWEEP_INTERVAL_NS);
+            connection.schedule(sweep, SWEEP_INTERVAL_NS);
         } else if (!connection.isWritable()) {
             connection.close(); // the expired request is still unsent, and blocks all later ones
         }
@@ -614,7 +615,7 @@ final class Session implements ServerHandler {
     /** As in the {@link Backlog}, the client's timeout does not run while a request waits and others succeed. */
     private void restartHeldTimeouts(long nowNs) {
         for (Pending pending : usedSlots) {
-            if (pending.isSent && pending.handler instanceof Call<?> call && !call.hasOwnTimeout() && isHeld(pending)) {
+            if (pending.isSent && pending.handler instanceof Request call && !call.hasOwnTimeout() && isHeld(pending)) {
                 call.deadlineNs = nowNs + timeoutNs;
                 pending.deadlineNs = call.deadlineNs;
             }
@@ -630,14 +631,17 @@ final class Session implements ServerHandler {
      * request stays pending until the client's timeout. One that is held must not be sent any more.
      */
     private boolean detachCall(Pending pending) {
-        if (!(pending.handler instanceof Call<?> call) || !call.hasOwnTimeout() || isHeld(pending)) {
+        if (!(pending.handler instanceof Request call) || !call.hasOwnTimeout() || isHeld(pending)) {
             return false;
         }
         pending.handler = SteleClient.IGNORE_REPLY;
         pending.deadlineNs = pending.sentNs + timeoutNs;
         call.isLost = false;
         call.onFailure(
-                0, ErrorCode.DEADLINE_EXCEEDED, call.isWrite ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, Call.TIMED_OUT);
+                0,
+                ErrorCode.DEADLINE_EXCEEDED,
+                call.isWrite ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                Request.TIMED_OUT);
         return true;
     }
 
@@ -658,7 +662,7 @@ final class Session implements ServerHandler {
         ReplyHandler handler = pending.handler;
         long token = pending.token;
         Outcome outcome = pending.isWrite && !isHeld(pending) ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-        if (handler instanceof Call<?> call) {
+        if (handler instanceof Request call) {
             call.isLost = code == ErrorCode.UNAVAILABLE;
         }
         if (connection instanceof LinkConnection linked) {

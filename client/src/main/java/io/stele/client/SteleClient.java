@@ -43,6 +43,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
         // Without an ID, Netty warns on hosts that have only a loopback interface. Shading renames this property,
         // so the application's own Netty is not affected.
         System.getProperties().putIfAbsent("io.netty.machineId", "02:00:00:00:00:01");
+        // The JDK's flight recorder would keep Netty's listener, and with it the application's class loader.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     }
 
     private final ClientContext context;
@@ -60,7 +62,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     private final History history;
     private final LeaderMonitor leaderMonitor;
-    private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
+    final RequestPool requests;
 
     private final KvClient kv = new KvClient(this);
     private final LeaseClient lease = new LeaseClient(this);
@@ -71,7 +73,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final RawClient raw;
     private final Callbacks callbacks;
     private final Authenticator authenticator;
-    private final BooleanSupplier networkThreadTest;
+    final BooleanSupplier networkThreadTest;
     private final boolean isForStreams;
     private final Shutdown shutdown;
     private final Object streamsLock = new Object();
@@ -97,6 +99,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     public static SteleClient connect(ClientContext context) {
         context.conclude();
         SteleClient client = new SteleClient(context, null);
+        context.statisticsReaders.forEach(reader -> reader.accept(client::statistics));
         if (context.connectLazily) {
             return client;
         }
@@ -115,6 +118,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /** With a parent, creates the parent's client for streams. */
     private SteleClient(ClientContext context, SteleClient parent) {
         this.context = context;
+        requests = new RequestPool(this, context);
         releases = new Releases(context.scheduler);
         shutdown = new Shutdown("stele-client-close", this::end, context.threads);
         lastFailure = context.endpoints.get(0) + ": no answer in time";
@@ -125,7 +129,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
         history = isForStreams ? parent.history : new History(this, this::onRestore);
         leaderMonitor = new LeaderMonitor(this, context);
-        connector = context.newConnector(new DialerContext().loopCount(context.threadCount));
+        connector = context.newConnector(
+                new DialerContext().loopCount(context.threadCount).ringCapacity(context.sendQueueCapacity()));
         networkThreadTest = connector::inNetworkThread;
         writeTrackers = new WriteTrackers(networkThreadTest);
         connectionSlots = new ConnectionSlot[context.connectionCount];
@@ -231,7 +236,27 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return watch.watch(key, options, listener);
     }
 
-    /** Returns the allocation-free, low-level interface. */
+    /** Returns a new client for requests and watches without garbage, for one thread. It needs no closing. */
+    public BufferClient newBufferClient() {
+        return new BufferClient(this, context);
+    }
+
+    /**
+     * Completes, like a callback, once a request would be admitted without waiting, or the client is closed. Other
+     * threads may take the capacity first, so an event loop that shares the client also needs {@link
+     * ClientContext#failFast}.
+     */
+    public CompletableFuture<Void> awaitCapacity() {
+        return dispatcher.awaitCapacity();
+    }
+
+    public ClientStatistics statistics() {
+        Capacity used = dispatcher.capacity;
+        return new ClientStatistics(
+                used.count(), used.bytes(), dispatcher.backlog.count(), dispatcher.retryCount.get(), watch.lag());
+    }
+
+    /** Returns the interface for frames of the native protocol, without retries. See {@link #newBufferClient}. */
     public RawClient raw() {
         return raw;
     }
@@ -385,15 +410,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
     // ---- for calls
 
     RequestWriter writer() {
-        return writers.get();
+        return new RequestWriter();
     }
 
     Callbacks callbacks() {
         return callbacks;
-    }
-
-    <T> ReplyFuture<T> newFuture() {
-        return new ReplyFuture<>(networkThreadTest, callbacks, isForStreams);
     }
 
     boolean isForStreams() {
@@ -423,16 +444,13 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     <T> CompletableFuture<T> start(Call<T> call, CallOptions options) {
         RequestTracer tracer = options.tracer() == null ? context.tracer : options.tracer();
-        if (tracer != null && !call.isProbe) {
-            call.span = CallSpan.start(tracer, call.operation());
-        }
-        call.ownTimeoutNs = options.timeoutNs();
-        call.begin(call.hasOwnTimeout() ? call.ownTimeoutNs : context.requestTimeoutNs);
+        Request request = call.detach();
+        request.begin(call, options.timeoutNs(), context.requestTimeoutNs, tracer);
         callbacks.queue().mayAwaitQueue(true);
         call.starter = Thread.currentThread(); // a request that is rejected at once is returned as failed
-        dispatcher.admit(call);
+        dispatcher.admit(request);
         call.starter = null;
-        return call.future;
+        return call;
     }
 
     /** Fills in the client's settings, for a call of several requests that begins on this thread. */
@@ -454,11 +472,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     <T> CompletableFuture<T> startInternal(Call<T> call, long timeoutNs) {
-        call.isInternal = true;
-        call.hasPriority = true;
-        call.begin(timeoutNs);
-        dispatcher.submit(call);
-        return call.future;
+        Request request = call.detach();
+        request.isInternal = true;
+        request.hasPriority = true;
+        request.begin(call, 0, timeoutNs, null);
+        dispatcher.submit(request);
+        return call;
     }
 
     /** Runs the task on a network thread. */

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.transport.HeapBuffer;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
@@ -55,7 +56,7 @@ public final class TypedKv<T> {
 
     public CompletableFuture<PutResult> put(Bytes key, T value, PutOptions options) {
         try {
-            return kv.put(key, encode(key, value), options);
+            return kv.put(key, value, (writer, same) -> write(key, same, writer), options, UnaryOperator.identity());
         } catch (CodecException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -107,18 +108,34 @@ public final class TypedKv<T> {
      */
     public T decode(KeyValue pair) {
         try {
-            return Objects.requireNonNull(codec.decode(pair.value().toArray()), "the codec returned null");
+            Bytes stored = pair.value();
+            T value = codec instanceof BufferCodec<T> inPlace
+                    ? inPlace.decode(new HeapBuffer(stored.array()), 0, stored.length())
+                    : codec.decode(stored.toArray());
+            return Objects.requireNonNull(value, "the codec returned null");
         } catch (IOException | RuntimeException e) {
             throw new CodecException(
                     "cannot decode the value of key \"" + pair.key() + "\" at revision " + pair.modRevision(), e);
         }
     }
 
+    private void write(Bytes key, T value, OperationWriter writer) {
+        try {
+            writer.value(value, codec);
+        } catch (IOException | RuntimeException e) {
+            throw cannotEncode(key, e);
+        }
+    }
+
+    private static CodecException cannotEncode(Bytes key, Exception cause) {
+        return new CodecException("cannot encode a value for key \"" + key + "\"", cause);
+    }
+
     Bytes encode(Bytes key, T value) {
         try {
             return Bytes.of(codec.encode(Objects.requireNonNull(value, "the value is null")));
         } catch (IOException | RuntimeException e) {
-            throw new CodecException("cannot encode a value for key \"" + key + "\"", e);
+            throw cannotEncode(key, e);
         }
     }
 }

@@ -178,15 +178,18 @@ public final class Watch implements AutoCloseable {
         return state == State.ACTIVE && pausesSeen == pausesRequested.get();
     }
 
-    void onEvents(WatchEvents batch) {
+    void onEvents(WatchFrames frame) {
         if (!isDelivering()) {
             return; // sent before the server processed the cancellation
         }
         if (options.fragments()) {
-            deliverFragment(batch);
-        } else if (incomplete.isEmpty() && !batch.isFragment()) {
+            deliverFragment(frame);
+            return;
+        }
+        WatchEvents batch = frame.events(options.selector() != null);
+        if (incomplete.isEmpty() && !batch.isFragment()) {
             if (!batch.events().isEmpty()) {
-                deliver(batch.header(), batch.events(), false);
+                deliver(batch.header(), batch.events());
             }
         } else {
             gather(batch);
@@ -209,46 +212,44 @@ public final class Watch implements AutoCloseable {
         if (complete > 0) {
             List<WatchEvent> whole = List.copyOf(incomplete.subList(0, complete));
             incomplete.subList(0, complete).clear();
-            deliver(batch.header(), whole, false);
+            deliver(batch.header(), whole);
         }
     }
 
     /** Delivers the events that the listener has not received yet, and the end of a revision even if it is empty. */
-    private void deliverFragment(WatchEvents batch) {
-        int repeated = Math.min(repeatedCount, batch.events().size());
+    private void deliverFragment(WatchFrames frame) {
+        int count = frame.eventCount();
+        int repeated = Math.min(repeatedCount, count);
         repeatedCount -= repeated;
-        List<WatchEvent> events =
-                batch.events().subList(repeated, batch.events().size());
-        if (!events.isEmpty()) {
-            long last = events.get(events.size() - 1).pair().modRevision();
-            int before = last == nextRevision ? deliveredCount : 0;
-            deliveredCount = batch.isFragment() ? before + countOf(last, events) : 0;
-            deliver(batch.header(), events, batch.isFragment());
-        } else if (deliveredCount > 0 && !batch.isFragment()) {
-            deliveredCount = 0;
-            long ended = nextRevision;
-            nextRevision = ended + 1;
-            notifyListener(batch.header(), ended, events, false);
+        if (repeated == count && (deliveredCount == 0 || frame.isFragment())) {
+            return;
+        }
+        assert repeated == count || frame.revision(repeated) >= nextRevision : "revision " + nextRevision + " is next";
+        long last = repeated == count ? nextRevision : frame.revision(count - 1);
+        int firstOfLast = count;
+        while (firstOfLast > repeated && frame.revision(firstOfLast - 1) == last) {
+            firstOfLast--;
+        }
+        int before = last == nextRevision ? deliveredCount : 0;
+        deliveredCount = frame.isFragment() ? before + count - firstOfLast : 0;
+        nextRevision = frame.isFragment() ? last : last + 1;
+        if (listener instanceof EventBuffer buffer) {
+            buffer.add(this, frame, repeated);
+        } else {
+            WatchEvents batch = frame.events(options.selector() != null);
+            notifyListener(batch.header(), last, batch.events().subList(repeated, count), frame.isFragment());
         }
     }
 
-    private static int countOf(long revision, List<WatchEvent> events) {
-        int first = events.size();
-        while (first > 0 && events.get(first - 1).pair().modRevision() == revision) {
-            first--;
-        }
-        return events.size() - first;
-    }
-
-    private void deliver(Header header, List<WatchEvent> events, boolean isFragment) {
+    private void deliver(Header header, List<WatchEvent> events) {
         if (events.isEmpty()) {
             return;
         }
         long first = events.get(0).pair().modRevision();
         long last = events.get(events.size() - 1).pair().modRevision();
         assert first >= nextRevision : "revision " + first + " where " + nextRevision + " is next";
-        nextRevision = isFragment ? last : last + 1;
-        notifyListener(header, last, events, isFragment);
+        nextRevision = last + 1;
+        notifyListener(header, last, events, false);
     }
 
     private void notifyListener(Header header, long revision, List<WatchEvent> events, boolean isFragment) {

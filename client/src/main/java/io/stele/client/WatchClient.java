@@ -9,6 +9,7 @@ import io.stele.transport.dial.DialerContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,9 @@ public final class WatchClient implements AutoCloseable {
     private final Map<Long, CompletableFuture<?>> pendingFutures = new ConcurrentHashMap<>();
 
     private long futureCount;
+
+    /** The same watches as {@link #watches}, for other threads. */
+    private final Set<Watch> open = ConcurrentHashMap.newKeySet();
 
     /** Serves watches with non-blocking listeners; null in that instance itself. */
     private final WatchClient nonBlocking;
@@ -101,6 +105,7 @@ public final class WatchClient implements AutoCloseable {
         watch.restoreCount = history.restoreCount();
         run(watch.created(), () -> {
             watches.put(watch.watchId, watch);
+            open.add(watch);
             if (endIfRestored(watch)) {
                 return;
             }
@@ -141,6 +146,17 @@ public final class WatchClient implements AutoCloseable {
                 connection.progress(watch);
             }
         });
+    }
+
+    /** See {@link ClientStatistics#watchLag}. */
+    long lag() {
+        long lag = nonBlocking == null ? 0 : nonBlocking.lag();
+        for (Watch watch : open) {
+            if (watch.nextRevision() > 0) {
+                lag = Math.max(lag, history.revision() + 1 - watch.nextRevision());
+            }
+        }
+        return lag;
     }
 
     void pause(Watch watch) {
@@ -432,6 +448,7 @@ public final class WatchClient implements AutoCloseable {
 
     void end(Watch watch, WatchEnd end) {
         watches.remove(watch.watchId);
+        open.remove(watch);
         guarded(watch, () -> watch.onEnd(end));
     }
 
@@ -440,14 +457,18 @@ public final class WatchClient implements AutoCloseable {
         try {
             call.run();
         } catch (RuntimeException | Error e) { // all watches share the connection, so it must stay open
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "the listener of the watch on " + watch.key + " threw; canceling the watch",
-                    e);
-            if (watch.state != Watch.State.ENDED) {
-                forget(watch);
-                end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, "the listener threw " + e, 0));
-            }
+            onListenerFailure(watch, e);
+        }
+    }
+
+    void onListenerFailure(Watch watch, Throwable e) {
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "the listener of the watch on " + watch.key + " threw; canceling the watch",
+                e);
+        if (watch.state != Watch.State.ENDED) {
+            forget(watch);
+            end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, "the listener threw " + e, 0));
         }
     }
 

@@ -271,13 +271,16 @@ final class WatchConnection implements ServerHandler {
     }
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
-        WatchEvents events = frames.read(buffer, offset, length, server);
-        client.history().onRevision(server.clusterId(), events.header().revision());
+        frames.wrap(buffer, offset, length, server);
+        client.history().onRevision(server.clusterId(), Session.revision(buffer, offset));
         for (int i = 0; i < frames.watchCount(); i++) {
             Watch watch = client.find(frames.watchId(i));
             if (watch != null) {
-                WatchEvents seen = watch.options.selector() == null ? events : frames.selected(events);
-                client.guarded(watch, () -> watch.onEvents(seen));
+                try {
+                    watch.onEvents(frames);
+                } catch (RuntimeException | Error e) {
+                    client.onListenerFailure(watch, e);
+                }
             }
         }
     }

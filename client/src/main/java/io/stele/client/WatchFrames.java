@@ -3,98 +3,99 @@ package io.stele.client;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.EventFlagsDecoder;
-import io.stele.transport.codec.KeyValueDecoder;
-import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
 
-/** Reads the frames of watch events. */
+/**
+ * Reads one frame of watch events at a time. It makes objects of them only if a listener needs those, and only once.
+ */
 final class WatchFrames {
     private final MessageSequence sequence = new MessageSequence();
     private final WatchEventsDecoder head = new WatchEventsDecoder();
-    private final WatchEventDecoder event = new WatchEventDecoder();
-    private final KeyValueDecoder pair = new KeyValueDecoder();
-    private final EventFlagsDecoder flags = new EventFlagsDecoder();
+    private final BufferEvent event = new BufferEvent();
+    private final IntArrayList offsets = new IntArrayList();
+    private final LongArrayList revisions = new LongArrayList();
+    private ServerIdentity server;
 
-    /** The events of the last frame that are flagged as entering a selection. */
-    private final BitSet entered = new BitSet();
+    /** The events for watches without and with a selector; null until they are needed. */
+    private WatchEvents plain;
 
-    private int idsOffset;
-    private int idCount;
+    private WatchEvents selected;
 
-    /** Decodes a frame of events. {@link #watchId} then gives the watches that they are for. */
-    WatchEvents read(DirectBuffer frame, int offset, int length, ServerIdentity server) {
-        sequence.wrap(frame, offset, length);
-        sequence.next(WatchEventsDecoder.TEMPLATE_ID);
-        head.wrap(frame, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        long count = head.eventCount();
-        boolean isFragment = head.fragment() != 0;
-        Header from = new Header(server.clusterId(), server.memberId(), head.revision(), head.raftTerm());
-        idCount = head.watchIdsLength() / Long.BYTES;
-        idsOffset = head.limit() + WatchEventsDecoder.watchIdsHeaderLength();
-        List<WatchEvent> events = new ArrayList<>((int) Math.min(count, 1024));
-        entered.clear();
-        for (long remaining = count; remaining > 0; remaining--) {
-            events.add(readEvent(events.size()));
+    void wrap(DirectBuffer frame, int offset, int length, ServerIdentity from) {
+        server = from;
+        plain = null;
+        selected = null;
+        offsets.clear();
+        revisions.clear();
+        sequence.first(frame, offset, length).decode(head);
+        for (long remaining = head.eventCount(); remaining > 0; remaining--) {
+            offsets.addInt(sequence.position());
+            revisions.addLong(event.next(sequence).pair.modRevision());
         }
-        return new WatchEvents(from, events, isFragment);
+        offsets.addInt(sequence.position());
     }
 
-    /** The last frame as a selector watch presents it: only an event that enters the selection has no previous pair. */
-    WatchEvents selected(WatchEvents batch) {
-        List<WatchEvent> events = new ArrayList<>(batch.events().size());
-        for (WatchEvent event : batch.events()) {
-            KeyValue previous = event.previous() == null
-                    ? new KeyValue(event.pair().key(), Bytes.EMPTY, 0, 0, 0, 0)
-                    : event.previous();
-            events.add(new WatchEvent(event.isDelete(), event.pair(), entered.get(events.size()) ? null : previous));
-        }
-        return new WatchEvents(batch.header(), events, batch.isFragment());
-    }
-
+    /** The number of watches that the events are for. */
     int watchCount() {
-        return idCount;
+        return head.watchIdsLength() / Long.BYTES;
     }
 
     long watchId(int i) {
-        return sequence.buffer().getLong(idsOffset + i * Long.BYTES, LITTLE_ENDIAN);
+        return buffer().getLong(
+                        head.limit() + WatchEventsDecoder.watchIdsHeaderLength() + i * Long.BYTES, LITTLE_ENDIAN);
     }
 
-    private WatchEvent readEvent(int index) {
-        sequence.next(WatchEventDecoder.TEMPLATE_ID);
-        event.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        flags.wrap(sequence.buffer(), sequence.bodyOffset() + WatchEventDecoder.flagsEncodingOffset());
-        boolean isDelete = flags.deleted() || flags.left();
-        if (flags.entered()) {
-            entered.set(index);
+    boolean isFragment() {
+        return head.fragment() != 0;
+    }
+
+    int eventCount() {
+        return revisions.size();
+    }
+
+    long revision(int index) {
+        return revisions.getLong(index);
+    }
+
+    DirectBuffer buffer() {
+        return sequence.buffer();
+    }
+
+    /** Where an event begins. For {@link #eventCount}, where the last one ends. */
+    int offset(int index) {
+        return offsets.getInt(index);
+    }
+
+    WatchEvents events(boolean hasSelector) {
+        if (hasSelector) {
+            selected = selected == null ? decode(true) : selected;
+            return selected;
         }
-        boolean hasPrevious = flags.previous();
-        byte[] key = new byte[event.keyLength()];
-        event.getKey(key, 0, key.length);
-        byte[] value = new byte[event.valueLength()];
-        event.getValue(value, 0, value.length);
-        KeyValue now = new KeyValue(
-                Bytes.wrap(key),
-                Bytes.wrap(value),
-                event.createRevision(),
-                event.modRevision(),
-                event.version(),
-                event.lease());
-        return new WatchEvent(isDelete, now, hasPrevious ? readPrevious(now.key()) : null);
+        plain = plain == null ? decode(false) : plain;
+        return plain;
     }
 
-    private KeyValue readPrevious(Bytes key) {
-        sequence.next(KeyValueDecoder.TEMPLATE_ID);
-        pair.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        pair.skipKey();
-        byte[] value = new byte[pair.valueLength()];
-        pair.getValue(value, 0, value.length);
-        return new KeyValue(
-                key, Bytes.wrap(value), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+    /** With a selector, only an event that enters the selection has no previous pair. */
+    private WatchEvents decode(boolean hasSelector) {
+        List<WatchEvent> events = new ArrayList<>(eventCount());
+        sequence.position(offset(0));
+        while (events.size() < eventCount()) {
+            KeyValue pair = event.next(sequence).pair.copy();
+            KeyValue previous = event.hasPrevious() ? event.previous.copy(pair.key()) : null;
+            if (hasSelector && event.hasEntered()) {
+                previous = null;
+            } else if (hasSelector && previous == null) {
+                previous = new KeyValue(pair.key(), Bytes.EMPTY, 0, 0, 0, 0);
+            }
+            events.add(new WatchEvent(event.isDelete(), pair, previous));
+        }
+        Header from = new Header(server.clusterId(), server.memberId(), head.revision(), head.raftTerm());
+        return new WatchEvents(from, events, isFragment());
     }
 }

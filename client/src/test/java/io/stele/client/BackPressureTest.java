@@ -1,6 +1,8 @@
 package io.stele.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,6 +74,32 @@ class BackPressureTest {
         assertClosed(Outcome.UNKNOWN, sent);
         assertClosed(Outcome.NOT_APPLIED, blocked);
         assertClosed(Outcome.NOT_APPLIED, client.kv().put("a", "2"));
+    }
+
+    @Test
+    void shouldCountBytesAndTellAnEventLoopWhenThereIsCapacity() {
+        try (SteleClient loop = SteleClient.connect(new ClientContext()
+                .endpoints(server.endpoint())
+                .inFlightBytesMax(1000)
+                .failFast(true))) {
+            server.readSlowly();
+            CompletableFuture<GetResult> slow = loop.kv().get("k".repeat(2000));
+            CompletableFuture<Void> capacity = loop.awaitCapacity();
+
+            assertEquals(
+                    "too many bytes in flight: inFlightBytesMax is 1000",
+                    assertThrows(SteleException.class, () -> loop.blocking().put("a", "1"))
+                            .getMessage());
+            assertNull(loop.newBufferClient().tryClaim());
+            assertEquals(60, loop.blocking().keepAliveOnce(60).ttl());
+            assertFalse(capacity.isDone());
+            assertEquals(1, loop.statistics().requestsInFlight());
+
+            server.endReads();
+            capacity.thenCompose(free -> loop.kv().put("a", "1")).join();
+            slow.join();
+            assertEquals(0, loop.statistics().bytesInFlight());
+        }
     }
 
     private static void assertClosed(Outcome expected, CompletableFuture<?> future) {

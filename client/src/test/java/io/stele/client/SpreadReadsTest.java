@@ -208,6 +208,7 @@ final class SpreadReadsTest {
 
             assertTrue(checks.stream().allMatch(cluster::join), "seed " + seed);
             assertEquals(0, client.restoreCount(), "seed " + seed);
+            assertEquals(0, client.statistics().bytesInFlight(), "seed " + seed);
         }
     }
 

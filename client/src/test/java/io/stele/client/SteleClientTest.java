@@ -255,7 +255,9 @@ class SteleClientTest {
     @Test
     void shouldSendARawRequestFromOffHeapMemory() {
         try (SteleClient client = SteleClient.connect(server.endpoint())) {
-            byte[] request = client.writer().request(Op.put(key(1), key(2)));
+            OperationWriter writer = client.requests.take().writer;
+            writer.op(Op.put(key(1), key(2)), 1);
+            byte[] request = Arrays.copyOf(writer.buffer().byteArray(), writer.length());
             UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(request.length + 3));
             direct.putBytes(3, request);
             client.raw().send(direct, 3, request.length, SteleClient.IGNORE_REPLY, 0);

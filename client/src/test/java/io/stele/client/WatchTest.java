@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.WatchEventEncoder;
+import io.stele.transport.codec.WatchEventsEncoder;
+import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +23,27 @@ final class WatchTest {
             new Watch(null, 1, Bytes.of("a"), WatchOptions.DEFAULT.withPrefix().withFragments(), batches::add);
 
     private void receive(boolean isFragment, WatchEvent... events) {
-        watch.onEvents(new WatchEvents(new Header(1, 1, 0, 1), List.of(events), isFragment));
+        HeapBuffer buffer = new HeapBuffer();
+        MessageHeaderEncoder header = new MessageHeaderEncoder();
+        byte[] none = {};
+        int limit = new WatchEventsEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .eventCount(events.length)
+                .fragment((short) (isFragment ? 1 : 0))
+                .putWatchIds(none, 0, 0)
+                .limit();
+        for (WatchEvent event : events) {
+            byte[] key = event.pair().key().array();
+            limit = new WatchEventEncoder()
+                    .wrapAndApplyHeader(buffer, limit, header)
+                    .modRevision(event.pair().modRevision())
+                    .putKey(key, 0, key.length)
+                    .putValue(none, 0, 0)
+                    .limit();
+        }
+        WatchFrames frame = new WatchFrames();
+        frame.wrap(buffer, 0, limit, new ServerIdentity(1, 1, "", "", limit, 1));
+        watch.onEvents(frame);
     }
 
     private static WatchEvent event(String key, long revision) {

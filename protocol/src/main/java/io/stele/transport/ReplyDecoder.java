@@ -6,6 +6,7 @@ import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.TxnReplyDecoder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
@@ -19,6 +20,8 @@ public abstract class ReplyDecoder<R, P> {
     /** The header of a reply. {@code isNested} is set for the parts of a transaction. */
     public record Head(long revision, long raftTerm, boolean isNested) {}
 
+    private final PutReplyDecoder put = new PutReplyDecoder();
+    private final RangeReplyDecoder range = new RangeReplyDecoder();
     private final KeyValueDecoder pair = new KeyValueDecoder();
 
     /** The decoder is good for the revisions, the version and the lease. */
@@ -44,13 +47,13 @@ public abstract class ReplyDecoder<R, P> {
         int at = reply.bodyOffset();
         switch (reply.templateId()) {
             case PutReplyDecoder.TEMPLATE_ID -> {
-                var put = new PutReplyDecoder().wrap(buffer, at, reply.blockLength(), reply.version());
+                put.wrap(buffer, at, reply.blockLength(), reply.version());
                 return toPut(
                         new Head(put.revision(), put.raftTerm(), isNested),
                         put.flags().previous() ? pair(reply) : null);
             }
             case RangeReplyDecoder.TEMPLATE_ID -> {
-                var range = new RangeReplyDecoder().wrap(buffer, at, reply.blockLength(), reply.version());
+                range.wrap(buffer, at, reply.blockLength(), reply.version());
                 Head head = new Head(range.revision(), range.raftTerm(), isNested);
                 return toRange(
                         head,
@@ -81,13 +84,16 @@ public abstract class ReplyDecoder<R, P> {
         }
     }
 
-    /** Copies the next messages, which must be key-value pairs. */
+    /** Copies the next messages, which must be key-value pairs, into an unmodifiable list. */
     protected final List<P> pairs(MessageSequence reply, long count) {
+        if (count == 1) {
+            return Collections.singletonList(pair(reply));
+        }
         List<P> pairs = new ArrayList<>((int) Math.min(count, 1024));
         for (long remaining = count; remaining > 0; remaining--) {
             pairs.add(pair(reply));
         }
-        return pairs;
+        return Collections.unmodifiableList(pairs);
     }
 
     /** Copies the next message, which must be a key-value pair. */

@@ -1,25 +1,35 @@
 package io.stele.client.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.stele.client.ClientContext;
+import io.stele.client.ClientStatistics;
 import io.stele.client.ConnectionState;
 import io.stele.transport.codec.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Publishes a client's metrics to Micrometer, which the application must provide.
  *
  * <p>The timer {@code stele.client.requests} has the tags {@code operation} and {@code code}. The gauge {@code
- * stele.client.connected} is 1 or 0.
+ * stele.client.connected} is 1 or 0. The other meters are the {@link ClientStatistics}.
  */
 public final class MicrometerMetrics {
+    private static final Map<String, Function<ClientStatistics, Number>> GAUGES = Map.of(
+            "stele.client.inflight.requests", ClientStatistics::requestsInFlight,
+            "stele.client.inflight.bytes", ClientStatistics::bytesInFlight,
+            "stele.client.queued.requests", ClientStatistics::requestsQueued,
+            "stele.client.watch.lag", ClientStatistics::watchLag);
+
     private record Series(String operation, ErrorCode code) {}
 
     static { // the client may be on the module path while Micrometer is on the class path
@@ -39,6 +49,19 @@ public final class MicrometerMetrics {
         Tags common = Tags.of(tags);
         AtomicInteger connected = new AtomicInteger();
         Gauge.builder("stele.client.connected", connected::get).tags(common).register(registry);
+        AtomicReference<Supplier<ClientStatistics>> source =
+                new AtomicReference<>(() -> new ClientStatistics(0, 0, 0, 0, 0));
+        context.statisticsReader(source::set);
+        GAUGES.forEach((name, value) -> Gauge.builder(
+                        name, () -> value.apply(source.get().get()))
+                .tags(common)
+                .register(registry));
+        FunctionCounter.builder(
+                        "stele.client.retries",
+                        source,
+                        current -> current.get().get().retries())
+                .tags(common)
+                .register(registry);
         Map<Series, Timer> timers = new ConcurrentHashMap<>();
         Function<Series, Timer> register = series -> registry.timer(
                 "stele.client.requests", common.and("operation", series.operation, "code", series.code.name()));

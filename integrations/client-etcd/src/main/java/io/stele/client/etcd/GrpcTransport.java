@@ -28,6 +28,8 @@ public final class GrpcTransport implements EtcdTransport {
     static {
         // Without an ID, Netty warns on hosts that have only a loopback interface. Shading renames this property.
         System.getProperties().putIfAbsent("io.netty.machineId", "02:00:00:00:00:01");
+        // The JDK's flight recorder would keep Netty's listener, and with it the application's class loader.
+        System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE); // of this jar's own copy of Netty
         FRAME_LOG.setLevel(Level.INFO);
         FRAME_LOG.setFilter(line -> line.getLevel().intValue() >= Level.INFO.intValue()); // frameworks reset levels

@@ -1,0 +1,223 @@
+package io.stele.client;
+
+import io.stele.client.Compare.Relation;
+import io.stele.transport.codec.CompareTarget;
+import java.io.IOException;
+import java.time.Duration;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * A request that the caller encodes in the client's memory: one operation, or {@link #txn} followed by comparisons,
+ * operations, and optionally {@link #orElse} and more operations. Keys and values are copied at once.
+ *
+ * <p>It is valid from {@link BufferClient#tryClaim} until {@link #send}, or until one of its methods throws.
+ */
+public final class BufferRequest {
+    private enum State {
+        UNCLAIMED,
+        EMPTY,
+        COMPLETE,
+        COMPARING,
+        SUCCESS,
+        FAILURE
+    }
+
+    private final BufferClient owner;
+    private final RequestPool pool;
+    private Request request;
+    private State state = State.UNCLAIMED;
+    private long timeoutNs;
+    private int compareCount;
+    private int successCount;
+    private int failureCount;
+
+    BufferRequest(BufferClient owner, RequestPool pool) {
+        this.owner = owner;
+        this.pool = pool;
+    }
+
+    BufferRequest claim() {
+        if (request == null) {
+            request = pool.take();
+        } else {
+            request.writer.reset();
+        }
+        timeoutNs = 0;
+        compareCount = 0;
+        successCount = 0;
+        failureCount = 0;
+        return enter(State.EMPTY);
+    }
+
+    /** Replaces the client's timeout for this request. See {@link KvClient#withTimeout}. */
+    public BufferRequest timeout(Duration timeout) {
+        State next = require(true, "");
+        timeoutNs = CallOptions.checkedNanos(timeout);
+        return enter(next);
+    }
+
+    public BufferRequest get(DirectBuffer key, int offset, int length) {
+        return get(key, offset, length, GetOptions.DEFAULT);
+    }
+
+    public BufferRequest get(DirectBuffer key, int offset, int length, GetOptions options) {
+        State next = beginOperation();
+        request.writer.get(key, offset, length, options);
+        return enter(next);
+    }
+
+    public BufferRequest put(
+            DirectBuffer key, int offset, int length, DirectBuffer value, int valueOffset, int valueLength) {
+        return put(key, offset, length, value, valueOffset, valueLength, PutOptions.DEFAULT);
+    }
+
+    public BufferRequest put(
+            DirectBuffer key,
+            int offset,
+            int length,
+            DirectBuffer value,
+            int valueOffset,
+            int valueLength,
+            PutOptions options) {
+        State next = beginOperation();
+        request.writer.beginPut(key, offset, length, options);
+        request.writer.field(value, valueOffset, valueLength);
+        return enter(next);
+    }
+
+    /**
+     * Adds a put whose value the codec writes into the request.
+     *
+     * @throws CodecException if the codec fails
+     */
+    public <T> BufferRequest put(
+            DirectBuffer key, int offset, int length, T value, BufferCodec<T> codec, PutOptions options) {
+        State next = beginOperation();
+        request.writer.beginPut(key, offset, length, options);
+        try {
+            request.writer.value(value, codec);
+        } catch (IOException | RuntimeException e) {
+            throw new CodecException(
+                    "cannot encode a value for key \"" + key.getStringWithoutLengthUtf8(offset, length) + "\"", e);
+        }
+        return enter(next);
+    }
+
+    /** Adds a put, and returns its value's bytes, all zero. Write them before the next call of this request. */
+    public MutableDirectBuffer putInPlace(
+            DirectBuffer key, int offset, int length, int valueLength, PutOptions options) {
+        State next = beginOperation();
+        request.writer.beginPut(key, offset, length, options);
+        MutableDirectBuffer value = request.writer.claimValue(valueLength);
+        state = next;
+        return value;
+    }
+
+    public BufferRequest delete(DirectBuffer key, int offset, int length) {
+        return delete(key, offset, length, DeleteOptions.DEFAULT);
+    }
+
+    public BufferRequest delete(DirectBuffer key, int offset, int length, DeleteOptions options) {
+        State next = beginOperation();
+        request.writer.delete(key, offset, length, options);
+        return enter(next);
+    }
+
+    /** Makes the request a transaction. With only gets of single keys, it reads them at one revision on any member. */
+    public BufferRequest txn() {
+        require(state == State.EMPTY, "txn() must come first");
+        request.writer.beginTxn();
+        return enter(State.COMPARING);
+    }
+
+    public BufferRequest ifVersion(DirectBuffer key, int offset, int length, Relation relation, long version) {
+        return compare(CompareTarget.VERSION, key, offset, length, relation, version);
+    }
+
+    public BufferRequest ifCreateRevision(DirectBuffer key, int offset, int length, Relation relation, long revision) {
+        return compare(CompareTarget.CREATE, key, offset, length, relation, revision);
+    }
+
+    public BufferRequest ifModRevision(DirectBuffer key, int offset, int length, Relation relation, long revision) {
+        return compare(CompareTarget.MOD, key, offset, length, relation, revision);
+    }
+
+    public BufferRequest ifLease(DirectBuffer key, int offset, int length, Relation relation, long leaseId) {
+        return compare(CompareTarget.LEASE, key, offset, length, relation, leaseId);
+    }
+
+    public BufferRequest ifValue(
+            DirectBuffer key,
+            int offset,
+            int length,
+            Relation relation,
+            DirectBuffer value,
+            int valueOffset,
+            int valueLength) {
+        beginCompare(CompareTarget.VALUE, key, offset, length, relation, 0);
+        request.writer.field(value, valueOffset, valueLength);
+        return enter(State.COMPARING);
+    }
+
+    /** The operations that follow run if a comparison does not hold. */
+    public BufferRequest orElse() {
+        require(state == State.COMPARING || state == State.SUCCESS, "orElse() can come once, after txn()");
+        return enter(State.FAILURE);
+    }
+
+    /** Sends the request without blocking. {@link BufferClient#poll} reports its end exactly once, with this token. */
+    public void send(long token) {
+        if (require(state != State.EMPTY, "the request has no operation") != State.COMPLETE) {
+            request.writer.endTxn(0, compareCount, successCount, failureCount);
+        }
+        Request sent = request;
+        request = null;
+        sent.writer.seal(sent);
+        sent.token = token;
+        owner.send(sent, timeoutNs);
+    }
+
+    private BufferRequest compare(
+            CompareTarget target, DirectBuffer key, int offset, int length, Relation relation, long number) {
+        beginCompare(target, key, offset, length, relation, number);
+        request.writer.field(Bytes.EMPTY);
+        return enter(State.COMPARING);
+    }
+
+    private void beginCompare(
+            CompareTarget target, DirectBuffer key, int offset, int length, Relation relation, long number) {
+        require(state == State.COMPARING, "comparisons come after txn(), and before the operations");
+        compareCount++;
+        request.writer.beginCompare(target, relation.result(), number);
+        request.writer.field(key, offset, length);
+        request.writer.field(Bytes.EMPTY);
+    }
+
+    /** Returns the state after the operation. */
+    private State beginOperation() {
+        State before = require(state != State.COMPLETE, "several operations need txn()");
+        if (before == State.FAILURE) {
+            failureCount++;
+            return State.FAILURE;
+        }
+        successCount++;
+        return before == State.EMPTY ? State.COMPLETE : State.SUCCESS;
+    }
+
+    /** Returns the state, and leaves the request unclaimed, so that it cannot be sent if a step fails halfway. */
+    private State require(boolean condition, String rule) {
+        State before = state;
+        state = State.UNCLAIMED;
+        if (before == State.UNCLAIMED || !condition) {
+            throw new IllegalStateException(
+                    before == State.UNCLAIMED ? "the request was sent or has failed: call tryClaim() again" : rule);
+        }
+        return before;
+    }
+
+    private BufferRequest enter(State next) {
+        state = next;
+        return this;
+    }
+}

@@ -1,0 +1,275 @@
+package io.stele.client;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.RequestEncoder;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.CompareResult;
+import io.stele.transport.codec.CompareTarget;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.RangeRequestEncoder;
+import io.stele.transport.codec.SelectRequestEncoder;
+import java.io.IOException;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Encodes the gets, puts, deletes and transactions of one {@link Request}, and notes what kind of request they make.
+ */
+final class OperationWriter extends RequestEncoder<Void> {
+    /** A range has the longest block. */
+    private static final int HEAD_LENGTH_MAX = MessageHeaderEncoder.ENCODED_LENGTH + RangeRequestEncoder.BLOCK_LENGTH;
+
+    private final PooledBuffer memory;
+    private final SelectRequestEncoder select = new SelectRequestEncoder();
+    private final HeapBuffer view = new HeapBuffer(NO_BYTES);
+
+    /** The end of the request, which is not copied while the request waits for capacity; or null. */
+    private Bytes deferredValue;
+
+    private int txnCount;
+    private boolean hasWrite;
+    private boolean hasOnlySingleKeys = true;
+    private boolean hasLinearizable;
+    private boolean hasSerializable;
+    private boolean hasSelector;
+
+    OperationWriter(PooledBuffer memory) {
+        super(memory.bytes);
+        this.memory = memory;
+    }
+
+    @Override
+    protected Void request() {
+        return null;
+    }
+
+    void reset() {
+        memory.release();
+        view.wrap(NO_BYTES);
+        limit = 0;
+        deferredValue = null;
+        txnCount = 0;
+        hasWrite = false;
+        hasOnlySingleKeys = true;
+        hasLinearizable = false;
+        hasSerializable = false;
+        hasSelector = false;
+    }
+
+    /**
+     * Hands the encoded bytes and their kind to the request. A nested transaction goes through the log like a write.
+     */
+    void seal(Request request) {
+        request.frame.wrap(buffer, 0, limit);
+        request.length = limit + (deferredValue == null ? 0 : LENGTH_LENGTH + deferredValue.length());
+        request.isWrite = hasWrite || txnCount > 1;
+        request.needsIndexes = hasSelector;
+        request.isSerializable = !request.isWrite && hasSerializable && !hasLinearizable;
+        request.isPointRead = !request.isWrite && hasOnlySingleKeys && hasSerializable != hasLinearizable;
+    }
+
+    void deferValue(Bytes value) {
+        deferredValue = Objects.requireNonNull(value);
+    }
+
+    void appendDeferredValue(Request request) {
+        if (deferredValue != null) {
+            field(deferredValue);
+            deferredValue = null;
+            seal(request);
+        }
+    }
+
+    void op(Op op, int depth) {
+        if (op instanceof Op.Put put) {
+            beginPut(put.key(), put.options());
+            field(put.value());
+        } else if (op instanceof Op.Get get) {
+            get(get.key(), get.options());
+        } else if (op instanceof Op.Delete delete) {
+            delete(viewOf(delete.key()), 0, delete.key().length(), delete.options());
+        } else {
+            txn((Op.Txn) op, depth);
+        }
+    }
+
+    private void txn(Op.Txn txn, int depth) {
+        if (depth > RequestFrame.TXN_DEPTH_MAX) {
+            throw new IllegalArgumentException("transactions nested deeper than " + RequestFrame.TXN_DEPTH_MAX);
+        }
+        int offset = beginTxn();
+        for (Compare condition : txn.compares()) {
+            beginCompare(condition.target(), condition.result(), condition.number());
+            field(condition.key());
+            field(condition.end());
+            field(condition.value());
+        }
+        txn.success().forEach(op -> op(op, depth + 1));
+        txn.failure().forEach(op -> op(op, depth + 1));
+        endTxn(
+                offset,
+                txn.compares().size(),
+                txn.success().size(),
+                txn.failure().size());
+    }
+
+    /** Returns the offset for {@link #endTxn}. The comparisons and both branches follow. */
+    int beginTxn() {
+        int offset = limit;
+        txnCount++;
+        memory.reserve(limit, HEAD_LENGTH_MAX);
+        appendTxn(0, 0, 0);
+        return offset;
+    }
+
+    void endTxn(int offset, int compareCount, int successCount, int failureCount) {
+        int end = limit;
+        limit = offset;
+        appendTxn(compareCount, successCount, failureCount);
+        limit = end;
+        hasOnlySingleKeys &= compareCount == 0 && failureCount == 0;
+    }
+
+    /** The key, the range end and the value follow. */
+    void beginCompare(CompareTarget target, CompareResult result, long number) {
+        memory.reserve(limit, HEAD_LENGTH_MAX);
+        appendCompare(target, result, number);
+    }
+
+    void beginPut(Bytes key, PutOptions options) {
+        beginPut(viewOf(key), 0, key.length(), options);
+    }
+
+    /** The value follows. */
+    void beginPut(DirectBuffer key, int offset, int length, PutOptions options) {
+        hasWrite = true;
+        memory.reserve(limit, HEAD_LENGTH_MAX);
+        appendPut(options.lease(), options.previous(), options.ignoreValue(), options.ignoreLease());
+        field(key, offset, length);
+    }
+
+    /** Appends a value of zeros, and returns a view of it that is valid until the next call. */
+    MutableDirectBuffer claimValue(int length) {
+        if (length < 0) {
+            throw new IllegalArgumentException("a value cannot have " + length + " bytes");
+        }
+        int offset = beginField(length);
+        view.wrap(buffer, offset, length);
+        view.setMemory(0, length, (byte) 0); // a gap must not carry the bytes of an earlier request
+        return view;
+    }
+
+    <T> void value(T value, Codec<T> codec) throws IOException {
+        Objects.requireNonNull(value, "the value is null");
+        if (codec instanceof BufferCodec<T> inPlace) {
+            int start = limit;
+            int lengthMax = inPlace.maxLength(value);
+            int length = Objects.checkIndex(inPlace.encode(value, claimValue(lengthMax), 0), lengthMax + 1);
+            limit = start;
+            beginField(length);
+        } else {
+            field(Bytes.wrap(codec.encode(value)));
+        }
+    }
+
+    void delete(DirectBuffer key, int offset, int length, DeleteOptions options) {
+        hasWrite = true;
+        memory.reserve(limit, HEAD_LENGTH_MAX);
+        appendDelete(options.previous());
+        range(key, offset, length, options.range(), options.end(Bytes.EMPTY));
+    }
+
+    void get(Bytes key, GetOptions options) {
+        get(viewOf(key), 0, key.length(), options);
+    }
+
+    void get(DirectBuffer key, int offset, int length, GetOptions options) {
+        hasSelector = options.selector() != null;
+        hasOnlySingleKeys &= options.range() == KeyRange.ONE && !hasSelector;
+        hasSerializable |= options.serializable();
+        hasLinearizable |= !options.serializable();
+        memory.reserve(limit, HEAD_LENGTH_MAX);
+        if (hasSelector) {
+            beginSelect(options);
+        } else {
+            appendRange(
+                            options.revision(),
+                            options.limit(),
+                            options.keysOnly(),
+                            options.countOnly(),
+                            options.serializable())
+                    .minModRevision(options.minModRevision())
+                    .maxModRevision(options.maxModRevision())
+                    .minCreateRevision(options.minCreateRevision())
+                    .maxCreateRevision(options.maxCreateRevision())
+                    .sortOrder(options.sortOrder())
+                    .sortTarget(options.sortTarget());
+        }
+        range(key, offset, length, options.range(), options.end(Bytes.EMPTY));
+        if (hasSelector) {
+            field(options.selector());
+        }
+    }
+
+    private void beginSelect(GetOptions options) {
+        if (txnCount > 0) {
+            throw new IllegalArgumentException("a selector cannot be used in a transaction");
+        }
+        if (!options.isInKeyOrder() || options.hasRevisionBounds()) {
+            throw new IllegalArgumentException("a selector cannot be combined with sorting or with revision bounds");
+        }
+        select.wrapAndApplyHeader(buffer, limit, header);
+        select.correlationId(0).revision(options.revision()).pairLimit(options.limit());
+        select.flags()
+                .clear()
+                .keysOnly(options.keysOnly())
+                .countOnly(options.countOnly())
+                .serializable(options.serializable())
+                .skipCount(options.skipsCount());
+        limit = select.limit();
+    }
+
+    /** Appends a range's start and end. Only the end of a prefix depends on the key; see {@link Bytes#prefixEnd}. */
+    private void range(DirectBuffer key, int offset, int length, KeyRange range, Bytes endOfEmptyKey) {
+        if (length == 0) {
+            field(range.start(Bytes.EMPTY));
+        } else {
+            field(key, offset, length);
+        }
+        int endLength = range == KeyRange.PREFIX ? length : 0;
+        while (endLength > 0 && key.getByte(offset + endLength - 1) == (byte) 0xFF) {
+            endLength--;
+        }
+        if (endLength == 0) {
+            field(endOfEmptyKey);
+        } else {
+            field(key, offset, endLength);
+            buffer.putByte(limit - 1, (byte) (buffer.getByte(limit - 1) + 1));
+        }
+    }
+
+    void field(Bytes bytes) {
+        buffer.putBytes(beginField(bytes.length()), bytes.array());
+    }
+
+    void field(DirectBuffer bytes, int offset, int length) {
+        bytes.boundsCheck(offset, length);
+        buffer.putBytes(beginField(length), bytes, offset, length);
+    }
+
+    /** Returns the offset of the field's bytes. */
+    private int beginField(int length) {
+        memory.reserve(limit, Math.addExact(LENGTH_LENGTH, length));
+        buffer.putInt(limit, length, LITTLE_ENDIAN);
+        limit += LENGTH_LENGTH + length;
+        return limit - length;
+    }
+
+    private DirectBuffer viewOf(Bytes bytes) {
+        view.wrap(bytes.array());
+        return view;
+    }
+}

@@ -1,0 +1,109 @@
+package io.stele.client;
+
+import io.stele.client.KeyValueHandler.KeyValueView;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.KeyValueDecoder;
+import io.stele.transport.codec.WatchEventDecoder;
+import org.agrona.DirectBuffer;
+
+/** Reads the pair of a {@code KeyValue} or {@code WatchEvent} message in place. */
+final class PairView implements KeyValueView {
+    private static final int LENGTH_LENGTH = KeyValueDecoder.keyHeaderLength();
+
+    private final KeyValueDecoder pair = new KeyValueDecoder();
+    private DirectBuffer buffer;
+    private int keyOffset;
+    private int keyLength;
+    private int valueLength;
+    private long createRevision;
+    private long modRevision;
+    private long version;
+    private long lease;
+
+    /** Moves to the next message, which must be a pair. */
+    PairView next(MessageSequence messages) {
+        messages.next(KeyValueDecoder.TEMPLATE_ID);
+        messages.decode(pair);
+        buffer = messages.buffer();
+        createRevision = pair.createRevision();
+        modRevision = pair.modRevision();
+        version = pair.version();
+        lease = pair.lease();
+        keyOffset = pair.limit() + LENGTH_LENGTH;
+        keyLength = pair.skipKey();
+        valueLength = pair.valueLength();
+        return this;
+    }
+
+    PairView wrap(WatchEventDecoder event) {
+        buffer = event.buffer();
+        createRevision = event.createRevision();
+        modRevision = event.modRevision();
+        version = event.version();
+        lease = event.lease();
+        keyOffset = event.limit() + LENGTH_LENGTH;
+        keyLength = event.skipKey();
+        valueLength = event.valueLength();
+        return this;
+    }
+
+    @Override
+    public DirectBuffer buffer() {
+        return buffer;
+    }
+
+    @Override
+    public int keyOffset() {
+        return keyOffset;
+    }
+
+    @Override
+    public int keyLength() {
+        return keyLength;
+    }
+
+    @Override
+    public int valueLength() {
+        return valueLength;
+    }
+
+    @Override
+    public long createRevision() {
+        return createRevision;
+    }
+
+    @Override
+    public long modRevision() {
+        return modRevision;
+    }
+
+    @Override
+    public long version() {
+        return version;
+    }
+
+    @Override
+    public long lease() {
+        return lease;
+    }
+
+    @Override
+    public int valueOffset() {
+        return keyOffset + keyLength + LENGTH_LENGTH;
+    }
+
+    @Override
+    public KeyValue copy() {
+        return copy(bytes(keyOffset, keyLength));
+    }
+
+    KeyValue copy(Bytes key) {
+        return new KeyValue(key, bytes(valueOffset(), valueLength), createRevision, modRevision, version, lease);
+    }
+
+    private Bytes bytes(int offset, int length) {
+        byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return Bytes.wrap(bytes);
+    }
+}

@@ -1,0 +1,33 @@
+package io.stele.client;
+
+import io.stele.transport.HeapBuffer;
+
+/** A buffer that has a short array of its own, and borrows longer ones. */
+final class PooledBuffer {
+    private static final int OWN_LENGTH = 512;
+
+    private final RequestPool pool;
+    private final byte[] own = new byte[OWN_LENGTH];
+    final HeapBuffer bytes = new HeapBuffer(own);
+
+    PooledBuffer(RequestPool pool) {
+        this.pool = pool;
+    }
+
+    /** Makes space for {@code length} bytes after the first {@code limit}, which it keeps. */
+    void reserve(int limit, int length) {
+        if (length > bytes.capacity() - limit) {
+            byte[] longer = pool.takeArray(Math.addExact(limit, length));
+            bytes.getBytes(0, longer, 0, limit);
+            release();
+            bytes.wrap(longer);
+        }
+    }
+
+    void release() {
+        if (bytes.capacity() > OWN_LENGTH) {
+            pool.giveArray(bytes.byteArray());
+            bytes.wrap(own);
+        }
+    }
+}
