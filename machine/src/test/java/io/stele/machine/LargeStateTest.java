@@ -34,15 +34,21 @@ final class LargeStateTest {
     void shouldIndexOnlyKeysThatAreRead() {
         fixture.ask(Request.put("read", "1"));
         fixture.ask(Request.put("written", "1"));
-        assertEquals(0, fixture.machine().space().index().entryCount());
+        assertEquals(0, entryCount());
         fixture.ask(Request.get("read"));
         fixture.ask(Request.get("absent"));
         fixture.ask(Request.put("read", "2"));
-        assertEquals(1, fixture.machine().space().index().entryCount());
+        assertEquals(2, entryCount());
         assertEquals(
                 2,
                 ((Reply.Range) fixture.ask(Request.get("read"))).pairs().get(0).version());
         fixture.ask(Request.delete("read"));
-        assertEquals(0, fixture.machine().space().index().entryCount());
+        assertEquals(1, entryCount(), "the absent key's entry stays");
+    }
+
+    private int entryCount() {
+        int[] count = {0};
+        fixture.machine().space().index().forEach((key, entry) -> count[0]++);
+        return count[0];
     }
 }
