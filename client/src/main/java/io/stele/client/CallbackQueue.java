@@ -61,12 +61,21 @@ final class CallbackQueue {
         boolean isParked;
         boolean isRunning;
 
+        /** Whether tasks were queued behind the running one. They may all send requests. */
+        boolean hasMore;
+
         @Override
         public void run() {
             thread = Thread.currentThread();
             holder = thread;
             for (Task task = next(this); task != null; task = next(this)) {
+                if (hasMore && connector != null) {
+                    connector.beginBatch();
+                }
                 runLogged(task);
+                if (!hasMore) {
+                    endBatch();
+                }
                 Thread.interrupted(); // one callback's interrupt must not reach the next
             }
         }
@@ -80,6 +89,9 @@ final class CallbackQueue {
     private int replacedCount;
     private boolean isWatched;
     private long nextWarningNs = System.nanoTime();
+
+    /** Null until the client has one. */
+    volatile Connector connector;
 
     // Written under the lock:
     private volatile Worker worker;
@@ -99,6 +111,13 @@ final class CallbackQueue {
             task.run();
         } catch (RuntimeException | Error e) {
             LOG.log(System.Logger.Level.ERROR, "a listener of the Stele client threw an exception", e);
+        }
+    }
+
+    /** Sends the requests of the callbacks that the calling thread has run. */
+    void endBatch() {
+        if (connector != null) {
+            connector.endBatch();
         }
     }
 
@@ -251,6 +270,7 @@ final class CallbackQueue {
                 self.isRunning = !self.isParked;
                 if (self.isRunning) {
                     startedCount++;
+                    self.hasMore = queue.size() > 1;
                     bytes -= queue.peek().length();
                     if (backlogGate != null && !isFull()) {
                         openBacklogGate();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,6 +32,7 @@ public final class ClientContext {
     int inFlightMax = 1024;
     long inFlightBytesMax = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
     int threadCount = 1;
+    long spinLimitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(100) : 0;
     boolean useEpoll = true;
     boolean failFast;
     boolean spreadReads = true;
@@ -327,7 +329,12 @@ public final class ClientContext {
     Connector newConnector(DialerContext sockets) {
         return networks == null
                 ? new SocketConnector(
-                        new Dialer(sockets.useEpoll(useEpoll).connectTimeoutNs(connectTimeoutNs)), this, tls)
+                        new Dialer(sockets.useEpoll(useEpoll)
+                                .loadsNativeCode(tls != null && tls.isNative())
+                                .replyWaitNs(spinLimitNs)
+                                .connectTimeoutNs(connectTimeoutNs)),
+                        this,
+                        tls)
                 : new NetworkConnector(networks.get(), scheduler);
     }
 
@@ -339,13 +346,25 @@ public final class ClientContext {
         return isExactlyOnce;
     }
 
+    /**
+     * How long a network thread may spin for the reply to a lone request, which saves a wake-up. It spins only while
+     * such replies come within this time. With zero it always sleeps. Default: 100 µs, and zero on one core.
+     */
+    public ClientContext spinLimit(Duration value) {
+        spinLimitNs = value.isZero() ? 0 : CallOptions.checkedNanos(value);
+        return this;
+    }
+
     /** The number of network threads. Default: 1. */
     public ClientContext threadCount(int value) {
         threadCount = value;
         return this;
     }
 
-    /** Whether to use Linux epoll instead of the JDK's selector, on Java 23 and older. Default: true. */
+    /**
+     * Whether to use Linux epoll instead of the JDK's selector, on Java 23 and older, or with {@link
+     * ClientTls#withNativeProvider}. Default: true.
+     */
     public ClientContext useEpoll(boolean value) {
         useEpoll = value;
         return this;

@@ -102,6 +102,10 @@ public final class ClientTls {
                 caFile, certFile, keyFile, serverName, skipsVerification, isNative, Objects.requireNonNull(supplier));
     }
 
+    boolean isNative() {
+        return isNative;
+    }
+
     Dialer.Security load() {
         if (contexts == null) {
             return Dialer.Security.of(loadFiles());

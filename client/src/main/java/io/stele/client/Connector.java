@@ -10,6 +10,16 @@ interface Connector extends EventLoop {
     /** Starts to connect, in plaintext if {@code tls} is null. The handler receives the result. */
     void open(Endpoint endpoint, Dialer.Security tls, ServerHandler handler);
 
+    /** The calling thread may be about to send many requests. They can wait briefly for {@link #endBatch}. */
+    default void beginBatch() {}
+
+    default void endBatch() {}
+
+    /** Runs code that wakes a network thread: now, or at the end of the calling thread's batch. */
+    default void wake(Runnable wakeUp) {
+        wakeUp.run();
+    }
+
     /** Closes all connections, after sending what is queued, and stops the threads. */
     void close();
 }

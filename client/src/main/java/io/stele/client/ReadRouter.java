@@ -35,7 +35,7 @@ final class ReadRouter {
     private final List<ReadRound> rounds = new ArrayList<>();
 
     private final List<Request> late = new ArrayList<>();
-    private final Runnable flush = this::flush;
+    private final Runnable wakeUp;
     private final Runnable sweep = this::sweep;
     private int openCount;
     private long surveyNs;
@@ -51,6 +51,8 @@ final class ReadRouter {
         this.client = client;
         this.context = context;
         this.connector = connector;
+        Runnable flush = this::flush;
+        wakeUp = () -> connector.execute(flush);
         connections = new ReadConnections(slot, this, connector, context.scheduler);
     }
 
@@ -71,7 +73,7 @@ final class ReadRouter {
             }
             isFlushDue = true;
         }
-        connector.execute(flush);
+        connector.wake(wakeUp);
         return isTaken;
     }
 

@@ -132,6 +132,7 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         if (inProducerThread.getAsBoolean()) {
             throw GuardedFuture.selfWait();
         }
+        callbacks.queue().endBatch();
         boolean hasStages = getNumberOfDependents() > 0;
         callbacks.queue().mayAwaitQueue(hasStages || followsHandler);
         if (hasStages) {

@@ -30,6 +30,21 @@ final class SocketConnector implements Connector {
         new ServerDetection(this, endpoint, tls, handler).dialStele();
     }
 
+    @Override
+    public void beginBatch() {
+        dialer.batch().begin();
+    }
+
+    @Override
+    public void endBatch() {
+        dialer.batch().end();
+    }
+
+    @Override
+    public void wake(Runnable wakeUp) {
+        dialer.batch().wake(wakeUp);
+    }
+
     boolean isClosing() {
         return isClosing;
     }

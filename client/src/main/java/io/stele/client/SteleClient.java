@@ -131,6 +131,9 @@ public final class SteleClient implements ClientView, AutoCloseable {
         leaderMonitor = new LeaderMonitor(this, context);
         connector = context.newConnector(
                 new DialerContext().loopCount(context.threadCount).ringCapacity(context.sendQueueCapacity()));
+        if (!isForStreams) {
+            callbacks.queue().connector = connector;
+        }
         networkThreadTest = connector::inNetworkThread;
         writeTrackers = new WriteTrackers(networkThreadTest);
         connectionSlots = new ConnectionSlot[context.connectionCount];

@@ -7,14 +7,18 @@ import io.stele.transport.SendResult;
 import io.stele.transport.socket.RunFlag;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 
 /** A connection on a Netty channel. Once it is open, any thread may send; see {@link SendQueue}. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class ChannelConnection implements ServerConnection, Runnable {
+    private static final int WRITE_CHUNKS_MAX = 4;
+
     private final ServerHandler handler;
-    private final LongConsumer onSent;
+    private final SendBatch batch;
+    private final Runnable wakeUp = this::wake;
+    private final ReusedBuffer sendBuffer = new ReusedBuffer();
+    private final ReceiveBuffers receiveBuffers = new ReceiveBuffers();
     private final SendQueue queue;
     private final RunFlag scheduled = new RunFlag();
     private final ServerReader reader;
@@ -23,12 +27,13 @@ final class ChannelConnection implements ServerConnection, Runnable {
     private ReplyWait replyWait;
 
     private volatile int wireVersion;
+    private int dueCount;
     private boolean isOpen;
     private boolean isEnded;
 
-    ChannelConnection(DialerContext context, ServerHandler handler) {
+    ChannelConnection(DialerContext context, ServerHandler handler, SendBatch batch) {
         this.handler = handler;
-        onSent = handler::onSent;
+        this.batch = batch;
         queue = new SendQueue(context.ringCapacity);
         reader = new ServerReader(this, context, handler);
     }
@@ -37,9 +42,9 @@ final class ChannelConnection implements ServerConnection, Runnable {
 
     @Override
     public int send(DirectBuffer request, int offset, int length, long correlationId) {
-        int result = queue.offer(channel.alloc(), request, offset, length, correlationId);
-        if (result == SendResult.QUEUED) {
-            wake();
+        int result = queue.offer(request, offset, length, correlationId);
+        if (result == SendResult.QUEUED && scheduled.request()) {
+            batch.wake(wakeUp);
         }
         return result;
     }
@@ -55,14 +60,11 @@ final class ChannelConnection implements ServerConnection, Runnable {
         return send(message, 0, message.capacity(), 0);
     }
 
-    private void wake() {
-        Channel current = channel;
-        if (current != null && scheduled.request()) {
-            try {
-                current.eventLoop().execute(this);
-            } catch (RejectedExecutionException e) {
-                queue.close(); // the network threads have ended
-            }
+    void wake() {
+        try {
+            channel.eventLoop().execute(this);
+        } catch (RejectedExecutionException e) {
+            queue.close(); // the network threads have ended
         }
     }
 
@@ -80,6 +82,7 @@ final class ChannelConnection implements ServerConnection, Runnable {
     public void close() {
         Channel current = channel;
         if (current != null) {
+            batch.flush();
             current.close();
         }
     }
@@ -89,6 +92,7 @@ final class ChannelConnection implements ServerConnection, Runnable {
     void attach(Channel value, ReplyWait wait) {
         replyWait = wait;
         channel = value;
+        value.config().setRecvByteBufAllocator(receiveBuffers);
     }
 
     ChannelInboundHandler inbound() {
@@ -98,6 +102,7 @@ final class ChannelConnection implements ServerConnection, Runnable {
     void open(ServerIdentity server, int agreedVersion) {
         wireVersion = agreedVersion;
         isOpen = true;
+        channel.eventLoop().execute(() -> NativeRecords.takeOver(channel));
         handler.onConnected(this, server);
         run();
     }
@@ -113,18 +118,43 @@ final class ChannelConnection implements ServerConnection, Runnable {
         if (!isOpen) {
             return;
         }
-        int total = 0;
         handler.onSending(System.nanoTime());
-        while (channel.isWritable()) {
-            ByteBuf batch = queue.poll();
-            if (batch == null) {
-                break;
+        int count = 0;
+        try {
+            // What arrives meanwhile has a run of its own, so a busy caller cannot keep the thread from reading.
+            for (int left = queue.chunkCount(); left > 0 && channel.isWritable(); left -= WRITE_CHUNKS_MAX) {
+                count += write(Math.min(left, WRITE_CHUNKS_MAX));
             }
-            total += SendQueue.forEachRequest(batch, onSent);
-            channel.write(batch, channel.voidPromise());
+        } catch (OutOfMemoryError e) { // the requests are retried on a new connection, or fail with this cause
+            channel.pipeline().fireExceptionCaught(e);
         }
-        channel.flush();
-        replyWait.onSent(total);
+        dueCount += count;
+        replyWait.onSent(count);
+    }
+
+    /** Returns the number of requests that begin in what it has written. */
+    private int write(int chunkCount) {
+        ByteBuf out = sendBuffer.take(channel.alloc(), chunkCount * SendQueue.CHUNK_LENGTH);
+        int count = 0;
+        for (int left = chunkCount; left > 0; left--) {
+            SendQueue.Chunk chunk = queue.poll();
+            out.writeBytes(chunk.bytes.byteArray(), 0, chunk.length);
+            for (int i = 0; i < chunk.requestIds.size(); i++) {
+                handler.onSent(chunk.requestIds.getLong(i));
+            }
+            count += chunk.requestIds.size();
+            queue.recycle(chunk);
+        }
+        channel.writeAndFlush(out, channel.voidPromise());
+        return count;
+    }
+
+    /** The last frame of a reply has arrived. */
+    void onAnswered() {
+        if (dueCount > 0) {
+            dueCount--;
+            replyWait.onEnded(1);
+        }
     }
 
     /** The connection could not be made. */
@@ -141,12 +171,14 @@ final class ChannelConnection implements ServerConnection, Runnable {
         boolean first = !isEnded;
         queue.close();
         isEnded = true;
-        for (ByteBuf batch = queue.poll(); batch != null; batch = queue.poll()) {
-            try {
-                SendQueue.forEachRequest(batch, handler::onUnsent);
-            } finally {
-                batch.release();
-            }
+        sendBuffer.release();
+        receiveBuffers.release();
+        if (dueCount > 0) {
+            replyWait.onEnded(dueCount);
+            dueCount = 0;
+        }
+        for (var chunk = queue.poll(); chunk != null; chunk = queue.poll()) {
+            chunk.requestIds.forEachOrderedLong(handler::onUnsent);
         }
         if (first) {
             handler.onClosed(text);

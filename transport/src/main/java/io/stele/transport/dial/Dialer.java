@@ -37,6 +37,7 @@ public final class Dialer implements AutoCloseable {
 
     private final NetworkThreads threads;
     private final DialerContext context;
+    private final SendBatch batch = new SendBatch(this::schedule);
 
     /** The open channels. An event loop that is told to stop while it runs a task does not close them. */
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
@@ -71,8 +72,13 @@ public final class Dialer implements AutoCloseable {
         threads = new NetworkThreads(
                 "stele-client",
                 context.loopCount,
-                context.useEpoll && Runtime.version().feature() < JNI_WARNING_RELEASE,
+                context.useEpoll
+                        && (context.loadsNativeCode || Runtime.version().feature() < JNI_WARNING_RELEASE),
                 () -> new ReplyWait(context.replyWaitNs));
+    }
+
+    public SendBatch batch() {
+        return batch;
     }
 
     /** Starts to connect and returns at once. The handler receives the result. */
@@ -100,7 +106,7 @@ public final class Dialer implements AutoCloseable {
     }
 
     private void start(SocketAddress target, String host, int port, Security tls, ServerHandler handler) {
-        ChannelConnection connection = new ChannelConnection(context, handler);
+        ChannelConnection connection = new ChannelConnection(context, handler, batch);
         Bootstrap bootstrap = new Bootstrap()
                 .group(threads.group())
                 .channel(threads.channelType(target))
@@ -121,12 +127,12 @@ public final class Dialer implements AutoCloseable {
                     }
                 });
         if (target instanceof UnixDomainSocketAddress) {
-            connect(bootstrap, connection, threads.nettyAddress(target));
+            execute(() -> connect(bootstrap, connection, threads.nettyAddress(target)));
             return;
         }
         bootstrap.option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true);
         if (NetUtil.createByteArrayFromIpAddressString(host) != null) {
-            connect(bootstrap, connection, new InetSocketAddress(host, port));
+            execute(() -> connect(bootstrap, connection, new InetSocketAddress(host, port)));
         } else {
             resolve(host, port, bootstrap.disableResolver(), connection, handler);
         }
@@ -161,6 +167,7 @@ public final class Dialer implements AutoCloseable {
         }
     }
 
+    /** On a network thread, because a new channel leaves Netty's state in the thread that creates it. */
     private static void connect(Bootstrap bootstrap, ChannelConnection connection, SocketAddress address) {
         bootstrap.connect(address).addListener((ChannelFuture future) -> {
             if (!future.isSuccess()) {
@@ -222,6 +229,7 @@ public final class Dialer implements AutoCloseable {
     /** Closes all connections and stops the threads. Queued requests are sent if the sockets accept them at once. */
     @Override
     public void close() {
+        batch.flush();
         // Lets the tasks that send requests run first.
         for (EventExecutor executor : threads.group()) {
             if (!executor.isShuttingDown()) {

@@ -20,7 +20,8 @@ public final class DialerContext {
     TlsContext tls;
     String clientName = "stele-java";
     public Function<String, List<InetAddress>> resolver = DialerContext::resolve;
-    long replyWaitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(500) : 0;
+    long replyWaitNs;
+    boolean loadsNativeCode;
 
     /** The number of network threads. */
     public DialerContext loopCount(int value) {
@@ -34,13 +35,19 @@ public final class DialerContext {
         return this;
     }
 
+    /** Whether the process loads native code anyway, so that epoll causes no further warning on newer JDKs. */
+    public DialerContext loadsNativeCode(boolean value) {
+        loadsNativeCode = value;
+        return this;
+    }
+
     /** For the TCP connection, and again for the handshake. */
     public DialerContext connectTimeoutNs(long value) {
         connectTimeoutNs = value;
         return this;
     }
 
-    /** How long a network thread spins, yielding, for the reply to a single request; 0 to sleep at once. */
+    /** How long a network thread may spin, yielding, for the reply to a single request; 0 to sleep at once. */
     public DialerContext replyWaitNs(long value) {
         replyWaitNs = value;
         return this;

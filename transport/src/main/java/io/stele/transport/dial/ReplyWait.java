@@ -4,42 +4,48 @@ import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;
 
 /**
- * Decides when a client's network thread sleeps. After sending only one or two requests, it spins briefly, yielding. A
- * sequential caller's reply then needs no wake-up of a sleeping core, which takes half as long as the server's fsync.
- * With more requests in flight it sleeps at once.
+ * Decides when a client's network thread sleeps. While it awaits only a sequential caller's replies, it may spin,
+ * yielding, which saves the wake-up of a sleeping core. It does so only if the last such replies came within the limit.
  */
 final class ReplyWait implements SelectStrategy {
-    private static final int REQUESTS_MAX = 2;
+    /** A get, and the probes of a quorum of five voters. */
+    private static final int REQUESTS_MAX = 4;
 
-    private final long waitNs;
-    private long untilNs;
-    private boolean waiting;
+    private final long limitNs;
+    private int dueCount;
+    private long sentNs;
+    private boolean wasQuick;
 
-    ReplyWait(long waitNs) {
-        this.waitNs = waitNs;
+    ReplyWait(long limitNs) {
+        this.limitNs = limitNs;
     }
 
-    /** Called by the network thread with the number of requests that it has just sent. */
+    /** The thread has just written this many requests. */
     void onSent(int count) {
-        waiting = count > 0 && count <= REQUESTS_MAX && waitNs > 0;
-        untilNs = waiting ? System.nanoTime() + waitNs : 0;
+        if (dueCount == 0) {
+            sentNs = System.nanoTime();
+        }
+        dueCount += count;
+    }
+
+    /** This many requests were answered, or lost with their connection. */
+    void onEnded(int count) {
+        dueCount -= count;
+        if (dueCount == 0) {
+            wasQuick = System.nanoTime() - sentNs < limitNs;
+        }
     }
 
     @Override
     @SuppressWarnings("ThreadPriorityCheck") // the yield is intended
     public int calculateStrategy(IntSupplier selectNow, boolean hasTasks) throws Exception {
-        if (!hasTasks && !waiting) {
+        if (hasTasks) {
+            return selectNow.get();
+        }
+        if (!wasQuick || dueCount == 0 || dueCount > REQUESTS_MAX || System.nanoTime() - sentNs >= limitNs) {
             return SelectStrategy.SELECT;
         }
-        int ready = selectNow.get();
-        if (ready > 0) {
-            waiting = false;
-        } else if (!hasTasks && System.nanoTime() - untilNs > 0) {
-            waiting = false;
-            return SelectStrategy.SELECT;
-        } else if (!hasTasks) {
-            Thread.yield();
-        }
-        return ready;
+        Thread.yield();
+        return selectNow.get();
     }
 }

@@ -1,37 +1,50 @@
 package io.stele.transport.dial;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
 import io.stele.transport.socket.FrameDescriptor;
+import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
-import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongArrayList;
 
 /**
- * Carries frames from any thread to a connection's network thread. Callers copy them straight into the buffers that are
- * written to the socket, so many requests share one system call.
+ * Carries frames from any thread to a connection's network thread, so that many share one system call. They wait on the
+ * heap, in chunks that are reused: Netty's allocator would leave its state in each thread of the application.
  */
 final class SendQueue {
-    private static final int BATCH_LENGTH_MIN = 512;
-    private static final int BATCH_LENGTH_MAX = 64 * 1024;
+    /** The most that a TLS record holds. */
+    static final int CHUNK_LENGTH = 16 * 1024;
+
     private static final int CORRELATION_OFFSET = FrameDescriptor.LENGTH_LENGTH + FrameDescriptor.FRAME_LENGTH_MIN;
 
-    private final ArrayDeque<ByteBuf> batches = new ArrayDeque<>();
+    /** The start of a frame, which is never split. */
+    private static final int HEAD_LENGTH = CORRELATION_OFFSET + Long.BYTES;
+
+    /** A piece of the stream, with the correlation IDs of the requests that begin in it. */
+    static final class Chunk {
+        final HeapBuffer bytes = new HeapBuffer(new byte[CHUNK_LENGTH]);
+        final LongArrayList requestIds = new LongArrayList();
+        int length;
+    }
+
+    private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
     private final int capacity;
-    private int queuedBytes;
-    private int batchLength = BATCH_LENGTH_MIN;
+    private SoftReference<ArrayDeque<Chunk>> unused = new SoftReference<>(null);
+    private long queuedBytes;
     private boolean isClosed;
 
-    /** Frames larger than a batch do not count towards the capacity; the caller's in-flight limit bounds them. */
+    /** The last frame may exceed the capacity. */
     SendQueue(int capacity) {
         this.capacity = capacity;
     }
 
     /** Appends a frame and, if it is a request, sets its correlation ID. Returns a {@link SendResult}. */
-    synchronized int offer(ByteBufAllocator allocator, DirectBuffer frame, int offset, int length, long correlationId) {
+    synchronized int offer(DirectBuffer frame, int offset, int length, long correlationId) {
         frame.boundsCheck(offset, length);
         if (isClosed) {
             return SendResult.CLOSED;
@@ -39,72 +52,75 @@ final class SendQueue {
         if (queuedBytes >= capacity) {
             return SendResult.BACK_PRESSURED;
         }
-        int framed = FrameDescriptor.LENGTH_LENGTH + length;
-        ByteBuf batch = batchFor(allocator, framed);
-        int start = batch.writerIndex();
-        int body = start + FrameDescriptor.LENGTH_LENGTH;
-        batch.setIntLE(start, length);
-        if (frame.byteArray() != null) {
-            batch.setBytes(body, frame.byteArray(), frame.wrapAdjustment() + offset, length);
-        } else {
-            frame.getBytes(offset, batch.internalNioBuffer(body, length), length);
+        Chunk first = chunks.peekLast();
+        int space = first == null ? 0 : CHUNK_LENGTH - first.length;
+        ArrayDeque<Chunk> spare = space >= HEAD_LENGTH + length ? null : reserve(HEAD_LENGTH + length);
+        if (space < HEAD_LENGTH) {
+            first = append(spare);
         }
-        if (isRequest(batch, start)) {
-            batch.setLongLE(start + CORRELATION_OFFSET, correlationId);
+        boolean isRequest = RequestFrame.templateId(frame, offset) != SetCredentialsDecoder.TEMPLATE_ID;
+        if (isRequest) {
+            first.requestIds.addLong(correlationId);
         }
-        batch.writerIndex(start + framed);
-        queuedBytes += counted(framed);
+        int start = first.length;
+        first.bytes.putInt(start, length, LITTLE_ENDIAN);
+        first.length += FrameDescriptor.LENGTH_LENGTH;
+        int copied = fill(first, frame, offset, length);
+        while (copied < length) {
+            copied += fill(append(spare), frame, offset + copied, length - copied);
+        }
+        if (isRequest) {
+            first.bytes.putLong(start + CORRELATION_OFFSET, correlationId, LITTLE_ENDIAN);
+        }
+        queuedBytes += FrameDescriptor.LENGTH_LENGTH + length;
         return SendResult.QUEUED;
     }
 
-    /** Returns the oldest batch, which the caller must release, or null. */
-    synchronized ByteBuf poll() {
-        ByteBuf batch = batches.poll();
-        if (batch != null) {
-            queuedBytes -= counted(batch.readableBytes());
-            if (batch.readableBytes() < batchLength / 8) {
-                batchLength = Math.max(BATCH_LENGTH_MIN, batchLength / 2);
-            }
+    synchronized int chunkCount() {
+        return chunks.size();
+    }
+
+    /** Returns the oldest chunk, or null. */
+    synchronized Chunk poll() {
+        if (chunks.isEmpty()) {
+            return null;
         }
-        return batch;
+        queuedBytes -= chunks.peek().length;
+        return chunks.poll();
+    }
+
+    synchronized void recycle(Chunk chunk) {
+        chunk.length = 0;
+        chunk.requestIds.clear();
+        reserve(0).push(chunk);
     }
 
     synchronized void close() {
         isClosed = true;
     }
 
-    /** Passes on the correlation ID of each request in the batch, and returns their number. */
-    static int forEachRequest(ByteBuf batch, LongConsumer action) {
-        int count = 0;
-        for (int at = 0; at < batch.writerIndex(); at += FrameDescriptor.LENGTH_LENGTH + batch.getIntLE(at)) {
-            if (isRequest(batch, at)) {
-                action.accept(batch.getLongLE(at + CORRELATION_OFFSET));
-                count++;
-            }
+    /** Allocates before a frame is begun, so that a lack of memory does not leave half of one in the stream. */
+    private ArrayDeque<Chunk> reserve(int length) {
+        ArrayDeque<Chunk> spare = unused.get();
+        if (spare == null) {
+            spare = new ArrayDeque<>();
+            unused = new SoftReference<>(spare);
         }
-        return count;
+        while ((long) spare.size() * CHUNK_LENGTH < length) {
+            spare.push(new Chunk());
+        }
+        return spare;
     }
 
-    private ByteBuf batchFor(ByteBufAllocator allocator, int framed) {
-        ByteBuf last = batches.peekLast();
-        if (last != null && last.writableBytes() >= framed) {
-            return last;
-        }
-        if (last != null) {
-            batchLength = Math.min(BATCH_LENGTH_MAX, 2 * batchLength);
-        }
-        int length = Math.max(batchLength, framed);
-        batches.add(allocator.directBuffer(length, length));
-        return batches.peekLast();
+    private Chunk append(ArrayDeque<Chunk> spare) {
+        chunks.add(spare.pop());
+        return chunks.peekLast();
     }
 
-    private static int counted(int length) {
-        return length > BATCH_LENGTH_MAX ? 0 : length;
-    }
-
-    private static boolean isRequest(ByteBuf batch, int start) {
-        return batch.getUnsignedShortLE(
-                        start + FrameDescriptor.LENGTH_LENGTH + MessageHeaderDecoder.templateIdEncodingOffset())
-                != SetCredentialsDecoder.TEMPLATE_ID;
+    private static int fill(Chunk chunk, DirectBuffer frame, int offset, int length) {
+        int copied = Math.min(length, CHUNK_LENGTH - chunk.length);
+        chunk.bytes.putBytes(chunk.length, frame, offset, copied);
+        chunk.length += copied;
+        return copied;
     }
 }

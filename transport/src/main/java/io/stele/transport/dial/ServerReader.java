@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.GoodbyeDecoder;
 import io.stele.transport.codec.GoodbyeReason;
@@ -82,7 +83,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext channelContext) {
         if (channelContext.channel().isWritable()) {
-            connection.run();
+            connection.wake(); // not at once, because this may be called within a write
         }
     }
 
@@ -148,6 +149,9 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         if (isOpen) {
             while (sequence.next()) {
                 // next() validates each message's lengths before the handler decodes it
+            }
+            if (!ReplySplitter.isPartial(view, 0)) {
+                connection.onAnswered();
             }
             handler.onReply(view, 0, length);
         } else {
