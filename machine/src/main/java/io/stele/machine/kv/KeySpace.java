@@ -61,7 +61,7 @@ public final class KeySpace {
 
     final VersionChain chain;
     final SharedExtents extents;
-    final FoundPlaces.Buffers placeBuffers = new FoundPlaces.Buffers();
+    final FoundVersions.Buffers foundBuffers = new FoundVersions.Buffers();
     private final VersionSummary summary = new VersionSummary();
     private final EntryChecksum entry = new EntryChecksum();
     private final SplitValue version = new SplitValue();

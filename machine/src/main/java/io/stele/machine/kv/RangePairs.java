@@ -6,28 +6,31 @@ import io.stele.storage.page.ExtentPlace;
 
 /**
  * Writes the pairs of one range. Of a value in an extent it finds only the place, if the reply
- * {@linkplain ReplyEncoder#allowLoan allows} that. A range that is measured first finds each place only once.
+ * {@linkplain ReplyEncoder#allowLoan allows} that. A range that is measured first looks each version up only once.
  */
 final class RangePairs {
     private final KeySpace space;
     private final RevisionView version = new RevisionView();
     private final ExtentPlace place = new ExtentPlace();
-    private final FoundPlaces found;
+    private final FoundVersions found;
     private final MachineLimits limits;
     private long extentBytes;
 
     RangePairs(KeySpace space, MachineLimits limits) {
         this.limits = limits;
         this.space = space;
-        found = new FoundPlaces(space.placeBuffers);
+        found = new FoundVersions(space.foundBuffers);
     }
 
     void write(long main, int sub, ReplyEncoder reply) {
         if (reply.measured() != null) {
             measure(main, sub, reply);
-        } else if (!found.take(main, sub, version, place)
-                || !space.extents.isCurrent(place)
-                || !lend(main, sub, reply)) {
+            return;
+        }
+        FoundVersions.Found kept = found.take(main, sub, version, place);
+        if (kept == FoundVersions.Found.WHOLE) {
+            reply.keyValue(version, main, sub);
+        } else if (kept == FoundVersions.Found.NOTHING || !space.extents.isCurrent(place) || !lend(main, sub, reply)) {
             lookUpAndWrite(main, sub, reply);
         }
     }
@@ -39,9 +42,7 @@ final class RangePairs {
     }
 
     private void measure(long main, int sub, ReplyEncoder reply) {
-        if (lookUp(main, sub)) {
-            found.add(main, sub, version, place);
-        }
+        found.add(main, sub, version, lookUp(main, sub) ? place : null);
         int length = space.revisions.foundValueLength() - (version.valueOffset() - version.slice.offset());
         reply.measured()
                 .addPair(

@@ -10,14 +10,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * pass looks up again whatever did not fit.
  *
  * <pre>
- *   0      8     12            16      48
- *   | main | sub | head length | place | head: the version's header and key |
+ *   0      8     12            16          17      49
+ *   | main | sub | head length | has place | place | head: the header and key, or without a place the whole version |
  * </pre>
  */
-final class FoundPlaces {
+final class FoundVersions {
     private static final int SUB = 8;
     private static final int HEAD_LENGTH = 12;
-    private static final int PLACE = 16;
+    private static final int HAS_PLACE = 16;
+    private static final int PLACE = 17;
     private static final int HEAD = PLACE + ExtentPlace.ENCODED_LENGTH;
 
     private final Buffers buffers;
@@ -27,11 +28,18 @@ final class FoundPlaces {
     private int begin;
     private int end;
 
+    /** What the queue had of a version. */
+    enum Found {
+        NOTHING,
+        PLACE,
+        WHOLE
+    }
+
     /** Bounds the memory of all queues, however many clients are slow. */
     static final class Buffers {
-        private static final int COUNT_MAX = 16;
-        /** About a thousand pairs. */
-        private static final int CAPACITY = 128 * 1024;
+        private static final int COUNT_MAX = 8;
+        /** About two thousand places. */
+        private static final int CAPACITY = 256 * 1024;
 
         private final ArrayDeque<UnsafeBuffer> free = new ArrayDeque<>();
         private int count;
@@ -45,10 +53,11 @@ final class FoundPlaces {
         }
     }
 
-    FoundPlaces(Buffers buffers) {
+    FoundVersions(Buffers buffers) {
         this.buffers = buffers;
     }
 
+    /** {@code place} is null if {@code head} is the whole version. */
     void add(long main, int sub, RevisionView head, ExtentPlace place) {
         buffer = buffer == null ? buffers.poll() : buffer;
         int length = head.slice.length();
@@ -56,17 +65,21 @@ final class FoundPlaces {
             buffer.putLong(end, main);
             buffer.putInt(end + SUB, sub);
             buffer.putInt(end + HEAD_LENGTH, length);
-            place.encode(buffer, end + PLACE);
+            buffer.putByte(end + HAS_PLACE, (byte) (place == null ? 0 : 1));
+            if (place != null) {
+                place.encode(buffer, end + PLACE);
+            }
             buffer.putBytes(end + HEAD, head.buffer(), head.slice.offset(), length);
             end += HEAD + length;
         }
     }
 
-    /** Whether this version is the first in the queue. Its head is valid until the next {@link #add} to any queue. */
-    boolean take(long main, int sub, RevisionView head, ExtentPlace place) {
+    /** Takes this version if it is the first. Its head is valid until the next {@link #add} to any queue. */
+    Found take(long main, int sub, RevisionView head, ExtentPlace place) {
         if (begin == end || buffer.getLong(begin) != main || buffer.getInt(begin + SUB) != sub) {
-            return false;
+            return Found.NOTHING;
         }
+        Found found = buffer.getByte(begin + HAS_PLACE) == 0 ? Found.WHOLE : Found.PLACE;
         place.decode(buffer, begin + PLACE);
         head.slice.wrap(buffer, begin + HEAD, buffer.getInt(begin + HEAD_LENGTH));
         head.wrap();
@@ -74,7 +87,7 @@ final class FoundPlaces {
         if (begin == end) {
             clear();
         }
-        return true;
+        return found;
     }
 
     void clear() {
