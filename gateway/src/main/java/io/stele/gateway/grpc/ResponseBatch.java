@@ -20,8 +20,8 @@ import io.stele.gateway.wire.WireMessage;
 
 /**
  * Writes short unary responses, each as headers, data and trailers, into one buffer per flush. Netty's encoder would
- * take six buffers and a dozen promises for each. Likewise it writes all frames of a part of a long response into one
- * buffer, where Netty would take two for each frame, and a system call for every four frames.
+ * take six buffers and a dozen promises for each. It also frames the parts of long responses, with one promise for a
+ * part, where Netty would take several for each frame.
  *
  * <p>It sits below Netty's HTTP/2 handler and sends its buffer ahead of anything that handler writes. Frames thus leave
  * in the order in which they were encoded, which the shared HPACK table requires.
@@ -33,7 +33,9 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     /** Three frame headers, the message prefix and both header blocks without indexing. */
     private static final int OVERHEAD = 128;
 
-    private static final int CAPACITY = 32 * 1024;
+    /** One TLS record. With a heap as small as a member's, Netty pools no buffer that is much longer. */
+    private static final int CAPACITY = 16 * 1024;
+
     private static final int FIRST_CAPACITY = 1024;
 
     private final Http2ConnectionEncoder encoder;
@@ -81,21 +83,22 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
         try {
             int length = part.readableBytes();
             send();
-            batch = context.alloc().directBuffer(length + (length / DEFAULT_MAX_FRAME_SIZE + 1) * FRAME_HEADER_LENGTH);
+            hasPart = true;
+            ChannelPromise written = context.newPromise();
             encoder.flowController().incrementWindowSize(stream, -length);
             encoder.flowController().incrementWindowSize(encoder.connection().connectionStream(), -length);
-            while (part.isReadable()) {
+            do {
                 int frameLength = Math.min(part.readableBytes(), DEFAULT_MAX_FRAME_SIZE);
+                batch = context.alloc().directBuffer(FRAME_HEADER_LENGTH);
                 frameHeader(frameLength, Http2FrameTypes.DATA, 0, stream.id());
-                batch.writeBytes(part, frameLength);
-            }
+                send();
+                ByteBuf data = part.readRetainedSlice(frameLength);
+                context.write(data, part.isReadable() ? context.voidPromise() : written);
+            } while (part.isReadable());
+            return written;
         } finally {
             part.release();
         }
-        ByteBuf frames = batch;
-        batch = null;
-        hasPart = true;
-        return context.write(frames);
     }
 
     /** Takes the message over. The caller closes the stream and flushes. */

@@ -118,7 +118,7 @@ final class Egress {
         return SendResult.QUEUED;
     }
 
-    /** Hands over a frame that lacks values, in a buffer of its own. Returns false if the outbox is full. */
+    /** Hands over a frame that lacks values, without the room for them. Returns false if the outbox is full. */
     boolean appendLent(DirectBuffer reply, int length, LentValues values, UnsafeBuffer view) {
         Outbox outbox = connection.loop().outbox();
         if (!outbox.hasCapacity(2) || (out != null && !outbox.offer(connection, out, null))) {
@@ -126,14 +126,7 @@ final class Egress {
         }
         out = null;
         int framed = FrameDescriptor.LENGTH_LENGTH + length;
-        ByteBuf target = allocator.directBuffer(framed).writeIntLE(length).writerIndex(framed);
-        view.wrap(target.memoryAddress() + FrameDescriptor.LENGTH_LENGTH, length);
-        int from = 0;
-        for (int i = 0; i < values.count(); i++) {
-            view.putBytes(from, reply, from, values.offset(i) - from);
-            from = values.offset(i) + values.length(i);
-        }
-        view.putBytes(from, reply, from, length - from);
+        ByteBuf target = LentFrames.pack(reply, length, values, allocator, view);
         acceptedBytes += BUFFER_COST + framed;
         countReply(reply, 0);
         outbox.addLent(connection, target, values);

@@ -2,12 +2,9 @@ package io.stele.transport.client;
 
 import io.netty.buffer.ByteBuf;
 import io.stele.transport.codec.GoodbyeReason;
-import io.stele.transport.socket.FrameDescriptor;
-import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Carries filled buffers from the node to one network thread: a single-producer, single-consumer ring of connection and
@@ -18,6 +15,7 @@ final class Outbox {
     private final ByteBuf[] buffers;
     private final SharedBytes[] tails;
     private final LentValues[] lent;
+    private final LentFrames lentFrames = new LentFrames();
     private final int mask;
     /** Next to write; advanced by the writer after the pair is in place. */
     private final AtomicLong tail = new AtomicLong();
@@ -52,7 +50,7 @@ final class Outbox {
         return true;
     }
 
-    /** Adds a buffer whose only frame lacks these values. The caller has checked the capacity. */
+    /** Adds a frame from {@link LentFrames#pack}. The caller has checked the capacity. */
     void addLent(Recipient connection, ByteBuf buffer, LentValues values) {
         lent[(int) tail.get() & mask] = values;
         boolean isOffered = offer(connection, buffer, null);
@@ -74,27 +72,29 @@ final class Outbox {
             buffers[index] = null;
             head.lazySet(position + 1);
             drainedPacedBytes += NetworkLoop.pacedLength(shared);
-            try {
-                if (values != null) {
-                    fill(connection, buffer, values);
-                }
-            } finally {
+            if (values == null) {
                 pass(connection, buffer, shared);
+            } else {
+                passLent(connection, buffer, values);
             }
         }
     }
 
-    private static void fill(Recipient connection, ByteBuf buffer, LentValues values) {
-        boolean isFilled = false;
+    private void passLent(Recipient connection, ByteBuf packed, LentValues values) {
+        int framed = LentFrames.framedLength(packed);
+        ByteBuf frame = null;
         try (values) {
-            ByteBuffer bytes = buffer.nioBuffer(); // the JDK's checksum cannot read a bare address
-            isFilled = values.copyTo(
-                    new UnsafeBuffer(bytes, bytes.position(), bytes.remaining()), FrameDescriptor.LENGTH_LENGTH);
+            frame = lentFrames.unpack(packed, values);
         } finally {
-            if (!isFilled) {
+            packed.release();
+            if (frame == null) {
                 connection.egress().isBroken = true;
+                connection.loop().flushed(connection.egress(), framed + Egress.BUFFER_COST);
                 connection.goodbye(GoodbyeReason.CLOSING, LentValues.FAILURE);
             }
+        }
+        if (frame != null) {
+            pass(connection, frame, null);
         }
     }
 
@@ -127,5 +127,6 @@ final class Outbox {
             }
         }
         head.set(end);
+        lentFrames.release();
     }
 }
