@@ -1,10 +1,10 @@
 package io.stele.machine;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.auth.AuthTable;
 import io.stele.machine.index.IndexTotals;
 import io.stele.machine.kv.VersionSummary;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.LeaseDescriptor;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineMetadata;

@@ -1,10 +1,10 @@
 package io.stele.machine;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.LeaseTable;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.MemberRecord;

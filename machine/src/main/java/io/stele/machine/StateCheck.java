@@ -1,6 +1,5 @@
 package io.stele.machine;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.auth.AuthTable;
 import io.stele.machine.kv.CompactedVersions;
 import io.stele.machine.kv.KeyEntry;
@@ -8,6 +7,7 @@ import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.VersionChain;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.SessionDescriptor;

@@ -1,10 +1,10 @@
 package io.stele.machine.index;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.label.LabelExtractor;
 import io.stele.machine.label.Labels;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;

@@ -3,13 +3,13 @@ package io.stele.machine.index;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.label.LabelSource;
 import io.stele.machine.label.Quoted;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.cursor.Cursor;

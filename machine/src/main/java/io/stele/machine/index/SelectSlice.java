@@ -1,6 +1,5 @@
 package io.stele.machine.index;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.kv.KeyRange;
 import io.stele.machine.kv.KeySpace;
 import io.stele.machine.kv.Prefetcher;
@@ -10,6 +9,7 @@ import io.stele.machine.label.LabelExtractor;
 import io.stele.machine.label.Labels;
 import io.stele.machine.label.Quoted;
 import io.stele.machine.record.Bytes;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.layout.Slice;

@@ -1,8 +1,8 @@
 package io.stele.machine.kv;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.KeyBatch;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;

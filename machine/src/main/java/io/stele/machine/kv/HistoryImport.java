@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;

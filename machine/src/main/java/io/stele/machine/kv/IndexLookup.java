@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
 import io.stele.index.KeyIndex;
-import io.stele.index.KeyRecord;
+import io.stele.machine.record.KeyRecord;
 import io.stele.storage.page.ExtentAccess;
 import io.stele.storage.page.ExtentPlace;
 

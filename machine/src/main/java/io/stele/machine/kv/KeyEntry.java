@@ -1,8 +1,8 @@
 package io.stele.machine.kv;
 
 import io.stele.index.KeyIndex;
-import io.stele.index.KeyRecord;
 import io.stele.machine.record.Bytes;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.ExtentPlace;
 import io.stele.transport.Crc32c;

@@ -1,9 +1,9 @@
 package io.stele.machine.kv;
 
 import io.stele.index.KeyIndex;
-import io.stele.index.KeyRecord;
 import io.stele.machine.record.KeyBatch;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;

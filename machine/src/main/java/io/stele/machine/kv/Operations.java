@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.record.KeyBatch;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
 import io.stele.storage.page.access.CacheProbe;

@@ -1,6 +1,6 @@
 package io.stele.machine.kv;
 
-import io.stele.index.KeyRecord;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.RevisionView;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.record.Bytes;
+import io.stele.machine.record.KeyRecord;
 import io.stele.storage.page.layout.Slice;
 import io.stele.transport.codec.SortTarget;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.stele.machine.kv;
 
-import io.stele.index.KeyRecord;
+import io.stele.machine.record.KeyRecord;
 import io.stele.transport.codec.RangeFlagsDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.SortOrder;

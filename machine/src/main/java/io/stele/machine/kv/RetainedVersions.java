@@ -2,9 +2,9 @@ package io.stele.machine.kv;
 
 import static io.stele.machine.record.RevisionDescriptor.KEY_LENGTH;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;

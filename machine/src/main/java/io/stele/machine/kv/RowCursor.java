@@ -1,8 +1,8 @@
 package io.stele.machine.kv;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.record.Bytes;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.storage.page.cursor.Cursor;

@@ -3,7 +3,6 @@ package io.stele.machine.record;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.kv.VersionChain;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -2,7 +2,6 @@ package io.stele.machine.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.index.KeyRecord;
 import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -3,11 +3,11 @@ package io.stele.machine.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.KeyRecord;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.layout.Slice;

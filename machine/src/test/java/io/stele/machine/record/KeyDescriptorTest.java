@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.index.KeyRecord;
 import io.stele.storage.page.layout.Slice;
 import java.nio.ByteOrder;
 import java.util.Random;

@@ -1,4 +1,4 @@
-package io.stele.index;
+package io.stele.machine.record;
 
 /** The metadata of a key's version. Reusable: a lookup fills it. */
 public final class KeyRecord {
