@@ -119,7 +119,7 @@ public final class NodeAgent implements Agent {
         SnapshotSenders snapshots = new SnapshotSenders(
                 config, log, state, peers, diagnostics.counters().snapshots(), backup, nowNs);
         sender = new RaftSender(
-                log, state, peers, snapshots, diagnostics.counters().roundTrips());
+                log, state, views, peers, snapshots, diagnostics.counters().roundTrips());
         applier = new Applier(
                 log, state, pipeline.completions(), views, time, diagnostics, backup, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
@@ -487,7 +487,6 @@ public final class NodeAgent implements Agent {
 
         @Override
         public void send(Message message) {
-            views.publishRaft();
             if (message.type() == MessageType.HEARTBEAT) {
                 message.cannotCommit(diagnostics.cannotCommit());
                 ticks.onHeartbeatSent();

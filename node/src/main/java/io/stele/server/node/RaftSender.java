@@ -7,6 +7,7 @@ import io.stele.server.node.counters.RoundTrips;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.read.ViewPublisher;
 import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.StateView;
 import io.stele.server.peer.MessageWriter;
@@ -39,6 +40,7 @@ final class RaftSender {
 
     private final ReplicatedLog log;
     private final StateView state;
+    private final ViewPublisher views;
     private final Peers peers;
     private final SnapshotSenders snapshots;
     private final RoundTrips roundTrips;
@@ -50,9 +52,16 @@ final class RaftSender {
     /** Reported later, because Raft takes no input while its output is being handled. */
     private final LongArrayList unreachable = new LongArrayList();
 
-    RaftSender(ReplicatedLog log, StateView state, Peers peers, SnapshotSenders snapshots, RoundTrips roundTrips) {
+    RaftSender(
+            ReplicatedLog log,
+            StateView state,
+            ViewPublisher views,
+            Peers peers,
+            SnapshotSenders snapshots,
+            RoundTrips roundTrips) {
         this.log = log;
         this.state = state;
+        this.views = views;
         this.peers = peers;
         this.snapshots = snapshots;
         this.roundTrips = roundTrips;
@@ -73,6 +82,7 @@ final class RaftSender {
     }
 
     void send(Message message, long nowNs) {
+        views.publishRaft(); // no probe may return less than the peer is about to learn
         PeerVersion version = peers.version(message.to());
         if (!peers.maySend(message.to(), message.type()) && message.type() != MessageType.SNAPSHOT) {
             if (message.type() == MessageType.APPEND) {
