@@ -2,7 +2,10 @@ package io.stele.simulator.cluster;
 
 import static io.stele.simulator.check.Messages.decode;
 
+import io.stele.consensus.Message;
+import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
+import io.stele.server.peer.MessageReader;
 import io.stele.server.sim.SimThread;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
@@ -15,6 +18,7 @@ import io.stele.transport.codec.ProbeReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.agrona.DirectBuffer;
 
 /**
  * Runs I/O threads of one process in the middle of its node thread's work, and the other way round.
@@ -42,6 +46,7 @@ final class InterleavedReads {
     private final DirectReader prober;
     private final Call probe = new RequestWriter().probe().call(1, "probe");
     private final List<Call> hits = new ArrayList<>();
+    private final MessageReader messages = new MessageReader();
     private Mode mode = Mode.OFF;
     private int accessesBeforeCycle;
     private int workCount;
@@ -119,13 +124,13 @@ final class InterleavedReads {
     }
 
     /** The receiver may act on the message at once, so no probe may return less from now on. */
-    void onRaftMessage() {
+    void onRaftMessage(DirectBuffer frame, int offset, int length) {
+        Message message = messages.read(member.memberId(), 0, frame, offset, length);
         ProbeReplyDecoder reply = decode(prober.ask(probe), new ProbeReplyDecoder()::wrapAndApplyHeader);
-        if (reply.raftTerm() != raft().term() || reply.commitIndex() != raft().commitIndex()) {
-            throw new Violation(
-                    "published view",
-                    member + " sends a message in term " + raft().term() + " with commit index " + raft().commitIndex()
-                            + ", and answers " + reply);
+        long term = Math.min(message.term(), raft().term()); // a pre-vote names a term that has not begun
+        long commit = message.type() == MessageType.READ_REPLY ? message.logIndex() : message.commit();
+        if (reply.raftTerm() < term || reply.commitIndex() < commit) {
+            throw new Violation("published view", member + " sends " + message + ", and answers " + reply);
         }
     }
 

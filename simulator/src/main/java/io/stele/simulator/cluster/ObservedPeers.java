@@ -37,7 +37,7 @@ final class ObservedPeers extends ForwardingPeerLink {
     public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         boolean isRaft = MessageReader.isRaft(reader.templateId(buffer, offset, length));
         if (isRaft) {
-            member.onRaftMessage();
+            member.onRaftMessage(buffer, offset, length);
         }
         if (isRaft && streamKind == StreamKind.URGENT) {
             Message message = reader.read(0, memberId, buffer, offset, length);

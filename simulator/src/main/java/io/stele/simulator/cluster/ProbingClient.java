@@ -31,6 +31,9 @@ final class ProbingClient {
     private static final int WRITE_ONE_IN = 3;
     private static final int LATE_ONE_IN = 8;
 
+    /** A read wakes every member, so quicker ones would take most of a run's time. */
+    private static final long THINK_NS_MIN = 25 * MS_NS;
+
     private final ClusterWorld world;
     private final SplittableRandom random;
     private final Workload workload;
@@ -47,7 +50,8 @@ final class ProbingClient {
     }
 
     void schedule() {
-        world.scheduler.once(world.time.nanoTime() + ClusterOptions.around(random, world.options.thinkNs), this::turn);
+        long thinkNs = Math.max(THINK_NS_MIN, world.options.thinkNs);
+        world.scheduler.once(world.time.nanoTime() + ClusterOptions.around(random, thinkNs), this::turn);
     }
 
     private void turn() {

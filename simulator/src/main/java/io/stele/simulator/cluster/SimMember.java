@@ -38,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Schedules the threads of one {@link SimHost} from the seed, and reports what they do to the checks. */
@@ -419,9 +420,9 @@ public final class SimMember {
     }
 
     /** A Raft message is about to leave. */
-    void onRaftMessage() {
+    void onRaftMessage(DirectBuffer frame, int offset, int length) {
         if (interleaved != null) {
-            interleaved.onRaftMessage();
+            interleaved.onRaftMessage(frame, offset, length);
         }
     }
 
