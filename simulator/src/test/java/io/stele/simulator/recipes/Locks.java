@@ -100,7 +100,7 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
                             term::isValid,
                             term.lost());
                     CompletableFuture<Void> used = holders.use(holder);
-                    return order.write(subject, term::proclaim)
+                    return proclaim(subject, term, 8)
                             .exceptionallyCompose(failure -> order.write(subject, term::proclaim))
                             .handle((done, failure) -> events.duration(SECOND))
                             .thenCompose(events::sleep)
@@ -108,6 +108,12 @@ record Locks(Events events, Store store, Holders holders, WriteOrder order, Use 
                             .thenRun(() -> app.hasEndedAll = true)
                             .thenCompose(done -> release(app, term.resign()));
                 });
+    }
+
+    /** Several in a row, so that a fault often meets one of them. */
+    private CompletableFuture<Void> proclaim(String subject, Election.Leadership term, int count) {
+        CompletableFuture<Void> first = order.write(subject, term::proclaim);
+        return count == 1 ? first : first.thenCompose(done -> proclaim(subject, term, count - 1));
     }
 
     /** Takes one lock, and in one case of three the other as well before it gives up the first. */
