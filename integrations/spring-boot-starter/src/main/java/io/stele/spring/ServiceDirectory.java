@@ -43,7 +43,9 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
     /** A parsed pair. The service is empty if the key names no instance, and the instance if the value is invalid. */
     private record Listed(String service, Optional<ServiceInstance> instance) {}
 
-    private final Function<KeyValue, Listed> decoder = pair -> new Listed(serviceOf(pair), parse(pair, false));
+    /** A cache keeps its decoded values only for one and the same decoder. */
+    private final Function<KeyValue, Listed> decoder = this::decode;
+
     private final SteleClient client;
     private final String prefix;
     private final ApplicationEventPublisher events;
@@ -218,6 +220,10 @@ final class ServiceDirectory implements SmartInitializingSingleton, AutoCloseabl
                 announceLater();
             }
         }
+    }
+
+    private Listed decode(KeyValue pair) {
+        return new Listed(serviceOf(pair), parse(pair, false));
     }
 
     /** Empty if the key names no instance. */
