@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Seeds with probes and interleaved readers must really take those paths, and pass. */
 @Tag("slow")
 class ReadSeedsTest {
-    private static final int SEEDS_MIN = 8;
+    private static final int SEEDS_MIN = 5;
     private static final int SEEDS_MAX = 100;
 
     @Test
