@@ -21,12 +21,14 @@ import io.stele.server.node.state.StateIntegrity;
 import io.stele.storage.file.BallastedFileStore;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;
 import io.stele.storage.wal.WalSalvage;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,12 +107,7 @@ final class StorageRecovery implements AutoCloseable {
                 .clusterVersion(Version.CLUSTER));
         SetAsideStates setAside = new SetAsideStates(context.files, metadata.isDiverged());
         exchange = new SnapshotInstall(
-                files,
-                context.files,
-                pages -> context.pages.apply(pages.writes(writes)),
-                context.index,
-                limits,
-                setAside);
+                files, context.files, pageSettings(context, writes), context.index, limits, setAside);
         openLogAndState();
         metadata.saveOrigin(origin());
         LineageFile lineage = new LineageFile(files);
@@ -126,6 +123,11 @@ final class StorageRecovery implements AutoCloseable {
         SpaceGuard space =
                 new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener, setAside::reclaim);
         return new Recovered(identity, metadata, lineage, wal, exchange, state, space, seedMembers, appliedIndex());
+    }
+
+    /** Static, because the result must not keep the first state in memory after a snapshot has replaced it. */
+    private static UnaryOperator<PageStoreContext> pageSettings(NodeContext context, DiskWrites writes) {
+        return pages -> context.pages.apply(pages.writes(writes));
     }
 
     /** A new directory draws an origin. A sole voter needs no other member's agreement. */

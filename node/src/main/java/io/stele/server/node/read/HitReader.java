@@ -1,7 +1,6 @@
 package io.stele.server.node.read;
 
 import io.stele.machine.auth.ReadableKeys;
-import io.stele.machine.kv.IndexedReads;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.machine.request.RequestType;
 import io.stele.machine.request.Route;
@@ -21,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -39,7 +37,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>A read loads the view, and then the entries. An entry above the view's revision is a miss, so no read sees a part
  * of a transaction, or a write that has followed the end of its permission.
  */
-@SuppressWarnings("ReferenceEquality") // the compared objects are replaced when they change
+@SuppressWarnings("ReferenceEquality") // a connection has one instance
 public final class HitReader implements IoReader {
     /**
      * What the readers of a member share.
@@ -70,8 +68,6 @@ public final class HitReader implements IoReader {
     private final ExpandableArrayBuffer probeFrame = new ExpandableArrayBuffer();
     private final ProbeReplyEncoder probe = new ProbeReplyEncoder();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private Supplier<IndexedReads> indexSource;
-    private IndexedReads index;
     private long nowNs;
     private long newestTicket;
 
@@ -126,7 +122,9 @@ public final class HitReader implements IoReader {
             IoReader.Client client, Caller caller, long receivedNs, DirectBuffer frame, int offset, int length) {
         PublishedView view = views.view();
         ReadPermit permit = view.permits.get(caller.withTrace(null));
-        if (permit == null || TimingsFlag.isSet(frame, offset) || !indexOf(view).isPointRead(frame, offset, length)) {
+        if (permit == null
+                || TimingsFlag.isSet(frame, offset)
+                || !view.index.of(this).isPointRead(frame, offset, length)) {
             return false;
         }
         HeldRead read = pool.acquire(frame, offset, length);
@@ -263,15 +261,7 @@ public final class HitReader implements IoReader {
         }
         reply.reset();
         reply.raftTerm(view.standing.term());
-        return indexOf(view).read(read.frame, 0, read.length, view.revision(), reply);
-    }
-
-    private IndexedReads indexOf(PublishedView view) {
-        if (indexSource != view.index) {
-            indexSource = view.index;
-            index = indexSource.get();
-        }
-        return index;
+        return view.index.of(this).read(read.frame, 0, read.length, view.revision(), reply);
     }
 
     private void passToNode(HeldRead read) {

@@ -1,6 +1,5 @@
 package io.stele.server.node.read;
 
-import io.stele.machine.kv.IndexedReads;
 import io.stele.membership.Membership;
 import io.stele.transport.client.Caller;
 import java.nio.ByteBuffer;
@@ -8,7 +7,6 @@ import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 /**
  * What the I/O threads know of the node. Only the node thread writes it.
  *
@@ -27,14 +25,14 @@ final class PublishedView {
 
     final Standing standing;
     final byte[] encodedVoters;
-    final Supplier<IndexedReads> index;
+    final StateReaders index;
     final Map<Caller, ReadPermit> permits = new ConcurrentHashMap<>();
 
     private final AtomicLong commitIndex = new AtomicLong();
     private final AtomicLong appliedIndex = new AtomicLong();
     private final AtomicLong revision = new AtomicLong();
 
-    PublishedView(Standing standing, Supplier<IndexedReads> index) {
+    PublishedView(Standing standing, StateReaders index) {
         this.standing = standing;
         this.index = index;
         long[] ids = standing.voters == null ? new long[0] : standing.voters.voters();

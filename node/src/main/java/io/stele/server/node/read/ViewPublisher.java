@@ -24,6 +24,7 @@ public final class ViewPublisher {
 
     private volatile PublishedView view;
     private MachineView machine;
+    private StateReaders readers;
     private long accessChangeCount;
     private boolean mayPermit;
 
@@ -32,6 +33,7 @@ public final class ViewPublisher {
         this.state = state;
         raft = log.status();
         machine = state.machine();
+        readers = new StateReaders(machine.indexedReads());
         replace(standing(), machine.appliedIndex(), machine.revision());
     }
 
@@ -69,6 +71,7 @@ public final class ViewPublisher {
         if (current == machine && changeCount == accessChangeCount && isOpen == mayPermit) {
             view.onApplied(current.appliedIndex(), current.revision());
         } else {
+            readers = current == machine ? readers : new StateReaders(current.indexedReads());
             machine = current;
             accessChangeCount = changeCount;
             mayPermit = isOpen;
@@ -103,7 +106,7 @@ public final class ViewPublisher {
     }
 
     private void replace(Standing standing, long appliedIndex, long revision) {
-        PublishedView next = new PublishedView(standing, machine.indexedReads());
+        PublishedView next = new PublishedView(standing, readers);
         next.onCommitted(raft.commitIndex());
         next.onApplied(appliedIndex, revision);
         view = next;

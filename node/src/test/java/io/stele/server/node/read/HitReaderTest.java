@@ -31,6 +31,7 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.ProbeReplyDecoder;
 import io.stele.transport.codec.ProbeRequestDecoder;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -203,6 +204,23 @@ class HitReaderTest {
 
         assertNull(withoutNode(follower, ROOT, LOCAL_GET).receive());
         assertEquals(0, probe(follower).confirms());
+    }
+
+    @Test
+    void shouldNotKeepAReplacedStateInMemoryWhileItIsIdle() {
+        warm(follower, ROOT, LOCAL_GET);
+        StateStore state = (StateStore) follower.node.state();
+        WeakReference<Object> replaced = new WeakReference<>(state.inspectPages());
+
+        cluster.expectsFences = true;
+        state.integrity().fence("a test");
+        cluster.until("the repair", state::serves);
+        admin(AuthRequests.of(Request.put("k", "new")));
+        cluster.rounds(1000);
+        System.gc();
+
+        assertNull(replaced.get());
+        warm(follower, ROOT, LOCAL_GET);
     }
 
     private static ProbeReplyDecoder probe(Member member) {
