@@ -611,7 +611,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         requestCount--;
         beforeWrite();
         loop.touched(this);
-        readerOutput.append(frame, length);
+        try {
+            readerOutput.append(frame, length);
+        } catch (RuntimeException | Error e) {
+            channel.close(); // its client would wait for the lost reply
+            throw e;
+        }
     }
 
     void onReaderOutputTaken() {

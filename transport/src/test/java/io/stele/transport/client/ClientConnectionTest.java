@@ -2,8 +2,10 @@ package io.stele.transport.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -172,6 +174,31 @@ class ClientConnectionTest {
 
         assertEquals(1, link.goodbyeCount(GoodbyeReason.SLOW_READER));
         socket.takeOne();
+    }
+
+    @Test
+    void shouldCloseAConnectionWhoseReplyFromTheReaderIsLost() {
+        open();
+        channel.config().setAllocator(new AbstractByteBufAllocator(true) {
+            @Override
+            protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+                throw new OutOfMemoryError("heap");
+            }
+
+            @Override
+            protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+                throw new OutOfMemoryError("direct memory");
+            }
+
+            @Override
+            public boolean isDirectBufferPooled() {
+                return false;
+            }
+        });
+
+        assertThrows(OutOfMemoryError.class, () -> connection.reply(new UnsafeBuffer(new byte[100]), 100));
+
+        assertFalse(channel.isOpen(), "the client would wait for that reply");
     }
 
     @Test
