@@ -12,14 +12,17 @@ final class IoThreads {
 
     private IoThreads() {}
 
-    static int forThisHost() {
+    static int forThisHost(ThreadingMode mode) {
         return count(
-                Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory());
+                mode,
+                Runtime.getRuntime().availableProcessors(),
+                Runtime.getRuntime().maxMemory());
     }
 
-    /** The other half of the cores is for the node, the peers, the gateway and the disk. */
-    static int count(int cores, long heapBytes) {
-        return cores < CORES_MIN
+    /** The other half of the cores is for the node, the peers, the gateway and the disk. A node thread that spins
+     * keeps its sockets: I/O threads sleep, so each write would wait for two wake-ups. */
+    static int count(ThreadingMode mode, int cores, long heapBytes) {
+        return cores < CORES_MIN || mode == ThreadingMode.DEDICATED
                 ? 0
                 : (int) Math.min(Math.min(cores / 2, COUNT_MAX), heapBytes / HEAP_BYTES_PER_THREAD);
     }

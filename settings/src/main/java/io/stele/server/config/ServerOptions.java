@@ -182,8 +182,8 @@ public final class ServerOptions {
             names = "--io-threads",
             paramLabel = "N",
             description = "Threads that serve native connections and answer their gets. With 0, the node thread does"
-                    + " (default: half of the cores, at most 8; 0 on fewer than 4 cores).")
-    private int ioThreads = IoThreads.forThisHost();
+                    + " (default: half of the cores, at most 8; 0 on fewer than 4 cores, and in DEDICATED mode).")
+    private Integer ioThreads;
 
     @Option(
             names = "--threading-mode",
@@ -274,7 +274,7 @@ public final class ServerOptions {
                 checkpointBytes,
                 walSegmentBytes,
                 quotaBackendBytes == 0 ? ServerConfig.QUOTA_BACKEND_BYTES_OF_ZERO : quotaBackendBytes,
-                ioThreads,
+                ioThreads == null ? IoThreads.forThisHost(threadingMode) : ioThreads,
                 threadingMode,
                 AutoCompaction.parse(autoCompactionMode, autoCompactionRetention),
                 watchProgressNotifyMs(),

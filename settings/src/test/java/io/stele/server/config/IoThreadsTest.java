@@ -2,6 +2,7 @@ package io.stele.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -10,6 +11,11 @@ class IoThreadsTest {
     @ParameterizedTest
     @CsvSource({"2, 247, 0", "3, 247, 0", "4, 247, 2", "8, 247, 4", "64, 247, 8", "64, 8192, 8", "64, 99, 3"})
     void shouldFollowTheCoresAndTheMemory(int cores, long heapMib, int count) {
-        assertEquals(count, IoThreads.count(cores, heapMib << 20));
+        assertEquals(count, IoThreads.count(ThreadingMode.SHARED, cores, heapMib << 20));
+    }
+
+    @Test
+    void shouldLeaveTheSocketsToANodeThreadThatSpins() {
+        assertEquals(0, IoThreads.count(ThreadingMode.DEDICATED, 16, 247L << 20));
     }
 }
