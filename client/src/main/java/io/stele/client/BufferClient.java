@@ -139,7 +139,7 @@ public final class BufferClient {
         synchronized (ended) {
             Request request = ended.remove();
             endedCount = ended.size();
-            endedBytes -= request.failure == null ? request.length + request.framesLength() : 0;
+            endedBytes -= bytesOf(request);
             return request;
         }
     }
@@ -148,10 +148,14 @@ public final class BufferClient {
         client.callbacks().onFinished(request, request.failure);
         synchronized (ended) {
             ended.add(request);
-            endedBytes += request.failure == null ? request.length + request.framesLength() : 0;
+            endedBytes += bytesOf(request);
             endedCount = ended.size();
         }
         LockSupport.unpark(waiter);
+    }
+
+    private static long bytesOf(Request request) {
+        return (long) request.length + (request.failure == null ? request.framesLength() : 0);
     }
 
     private void onWatchReady(int change) {

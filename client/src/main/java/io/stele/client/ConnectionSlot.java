@@ -332,7 +332,7 @@ final class ConnectionSlot implements SessionOwner {
 
         @Override
         public void onReply(long token, DirectBuffer buffer, int offset, int length) {
-            ReplyReader reader = new ReplyReader();
+            ReplyReader reader = new ReplyReader(client.headers);
             MessageSequence reply = reader.begin(queried.identity(), buffer, offset, length);
             long leaderId = reader.leaderId(reply);
             MemberListResult result = reader.members(reply);

@@ -57,11 +57,13 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
 
     private final MessageSequence messages = new MessageSequence();
     private final PairView pair = new PairView();
+    private final Headers headers;
     private ServerIdentity identity;
     private Optional<Timings> timings;
 
-    /** The last header, which the parts of a transaction and the reads of one revision share. */
-    private Header lastHeader;
+    ReplyReader(Headers headers) {
+        this.headers = headers;
+    }
 
     /** Returns the reply's messages, positioned on the first. */
     MessageSequence begin(ServerIdentity server, DirectBuffer buffer, int offset, int length) {
@@ -369,14 +371,8 @@ final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> {
     }
 
     Header header(long revision, long raftTerm) {
-        if (lastHeader == null
-                || lastHeader.revision() != revision
-                || lastHeader.raftTerm() != raftTerm
-                || lastHeader.memberId() != identity.memberId()
-                || lastHeader.clusterId() != identity.clusterId()
-                || !lastHeader.timings().equals(timings)) {
-            lastHeader = new Header(identity.clusterId(), identity.memberId(), revision, raftTerm, timings);
-        }
-        return lastHeader;
+        return timings.isEmpty()
+                ? headers.of(identity, revision, raftTerm)
+                : new Header(identity.clusterId(), identity.memberId(), revision, raftTerm, timings);
     }
 }

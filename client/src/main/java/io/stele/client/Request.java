@@ -176,7 +176,7 @@ final class Request implements ReplyHandler {
 
     ReplyReader reader() {
         if (reader == null) {
-            reader = new ReplyReader();
+            reader = new ReplyReader(client.headers);
         }
         return reader;
     }
@@ -263,7 +263,7 @@ final class Request implements ReplyHandler {
     }
 
     private void dropFrames() {
-        if (gathered != null) {
+        if (hasFrames()) {
             gathered.release();
         }
         gatheredLength = 0;

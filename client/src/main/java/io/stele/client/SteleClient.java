@@ -63,6 +63,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final History history;
     private final LeaderMonitor leaderMonitor;
     final RequestPool requests;
+    final Headers headers = new Headers();
 
     private final KvClient kv = new KvClient(this);
     private final LeaseClient lease = new LeaseClient(this);

@@ -269,6 +269,7 @@ final class CallbacksTest {
     void shouldPublishMetrics() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (SteleClient client = SteleClient.connect(MicrometerMetrics.bind(context, registry))) {
+            server.refuseOnce(ApiError.NO_LEADER);
             client.blocking().put("a", "1");
             server.refuseOnce(ApiError.COMPACTED);
             assertThrows(SteleException.class, () -> client.blocking().get("a"));
@@ -282,6 +283,8 @@ final class CallbacksTest {
                 registry.timer("stele.client.requests", "operation", "Range", "code", "OUT_OF_RANGE")
                         .count());
         assertEquals(0, registry.get("stele.client.connected").gauge().value());
+        assertEquals(0, registry.get("stele.client.inflight.bytes").gauge().value());
+        assertEquals(1, registry.get("stele.client.retries").functionCounter().count());
     }
 
     private static LeaseListener onRenewed(Runnable action) {

@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
 import javax.net.ssl.SSLEngine;
 
 /** Connects to servers; owns the client's network threads. */
@@ -36,6 +37,7 @@ public final class Dialer implements AutoCloseable {
     private static final int JNI_WARNING_RELEASE = 24;
 
     private final NetworkThreads threads;
+    private final EventExecutor[] loops;
     private final DialerContext context;
     private final SendBatch batch = new SendBatch(this::schedule);
 
@@ -75,6 +77,7 @@ public final class Dialer implements AutoCloseable {
                 context.useEpoll
                         && (context.loadsNativeCode || Runtime.version().feature() < JNI_WARNING_RELEASE),
                 () -> new ReplyWait(context.replyWaitNs));
+        loops = StreamSupport.stream(threads.group().spliterator(), false).toArray(EventExecutor[]::new);
     }
 
     public SendBatch batch() {
@@ -218,7 +221,7 @@ public final class Dialer implements AutoCloseable {
 
     /** Whether the caller is one of the network threads, which must never wait for itself. */
     public boolean inNetworkThread() {
-        for (EventExecutor executor : threads.group()) {
+        for (EventExecutor executor : loops) {
             if (executor.inEventLoop()) {
                 return true;
             }

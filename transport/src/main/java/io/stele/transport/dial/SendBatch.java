@@ -67,6 +67,7 @@ public final class SendBatch {
         synchronized (this) {
             hasTimer = false;
         }
+        sender = null; // a thread that waits for each reply is delayed only once
         flush();
     }
 }

@@ -93,7 +93,11 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         try {
             int length = in.readableBytes();
             received.checkLimit(limit + length);
-            in.readBytes(received.byteArray(), limit, length);
+            if (in.isDirect() && in.isContiguous()) { // without Unsafe, readBytes would allocate a view
+                in.internalNioBuffer(in.readerIndex(), length).get(received.byteArray(), limit, length);
+            } else {
+                in.readBytes(received.byteArray(), limit, length);
+            }
             limit += length;
         } finally {
             in.release();
