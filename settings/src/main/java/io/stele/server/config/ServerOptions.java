@@ -156,11 +156,10 @@ public final class ServerOptions {
 
     @Option(
             names = "--key-index-bytes",
-            defaultValue = "268435456",
             paramLabel = "BYTES",
             description = "Memory limit of the key index, which speeds up single-key reads. 0 disables it"
-                    + " (default: ${DEFAULT-VALUE}).")
-    private long keyIndexBytes;
+                    + " (default: 268435456, or an eighth of the direct memory if that is less).")
+    private Long keyIndexBytes;
 
     @Option(
             names = "--warm-up-timeout",
@@ -274,7 +273,7 @@ public final class ServerOptions {
                 checkpointBytes,
                 walSegmentBytes,
                 quotaBackendBytes == 0 ? ServerConfig.QUOTA_BACKEND_BYTES_OF_ZERO : quotaBackendBytes,
-                ioThreads == null ? IoThreads.forThisHost(threadingMode) : ioThreads,
+                ioThreads == null ? HostDefaults.ioThreads(threadingMode) : ioThreads,
                 threadingMode,
                 AutoCompaction.parse(autoCompactionMode, autoCompactionRetention),
                 watchProgressNotifyMs(),
@@ -339,7 +338,7 @@ public final class ServerOptions {
                 .auth(auth.toConfig())
                 .backup(backup.toConfig(dataDirectory()))
                 .tracing(tracing.toConfig())
-                .keyIndexBytes(keyIndexBytes)
+                .keyIndexBytes(keyIndexBytes == null ? HostDefaults.keyIndexBytes() : keyIndexBytes)
                 .walDirectory(isSet(walDirectory) ? walDirectory : null)
                 .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)
                 .warningApplyDurationNs(

@@ -6,16 +6,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class IoThreadsTest {
+class HostDefaultsTest {
     /** The serial collector reports the launcher's largest heap as 247 MiB. */
     @ParameterizedTest
     @CsvSource({"2, 247, 0", "3, 247, 0", "4, 247, 2", "8, 247, 4", "64, 247, 8", "64, 8192, 8", "64, 99, 3"})
     void shouldFollowTheCoresAndTheMemory(int cores, long heapMib, int count) {
-        assertEquals(count, IoThreads.count(ThreadingMode.SHARED, cores, heapMib << 20));
+        assertEquals(count, HostDefaults.ioThreads(ThreadingMode.SHARED, cores, heapMib << 20));
     }
 
     @Test
     void shouldLeaveTheSocketsToANodeThreadThatSpins() {
-        assertEquals(0, IoThreads.count(ThreadingMode.DEDICATED, 16, 247L << 20));
+        assertEquals(0, HostDefaults.ioThreads(ThreadingMode.DEDICATED, 16, 247L << 20));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8192, 256", "2048, 256", "200, 25", "4, 1"})
+    void shouldFitTheKeyIndexIntoASmallContainer(long directMib, long indexMib) {
+        assertEquals(indexMib << 20, HostDefaults.keyIndexBytes(directMib << 20));
     }
 }
