@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Backlog {
     static final String FULL = "the requests that wait for capacity take a quarter of the heap; see awaitCapacity";
 
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+    static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
     /** A queued request. The latch {@code left} opens when the request leaves the queue. */
     private record Entry(Request request, int length, boolean isNew, CountDownLatch left) {}
@@ -51,6 +51,11 @@ final class Backlog {
         return count.get() == 0;
     }
 
+    /** Whether admitted requests wait for a connection's socket. */
+    synchronized boolean hasRetries() {
+        return !retries.isEmpty();
+    }
+
     int count() {
         return count.get();
     }
@@ -63,10 +68,10 @@ final class Backlog {
     /** Queues a request. The result opens when the request has been sent or has failed. */
     synchronized CountDownLatch add(Request request) {
         boolean isNew = !request.isAdmitted && !request.isInternal;
-        bytes.addAndGet(request.length);
+        bytes.addAndGet(request.footprint());
         Entry entry = new Entry(
                 request,
-                request.length,
+                request.footprint(),
                 isNew && !request.hasPriority && !request.hasOwnTimeout(),
                 new CountDownLatch(1));
         if (count.getAndIncrement() == 0) {

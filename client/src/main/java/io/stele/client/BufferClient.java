@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.HeapBuffer;
+import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +17,8 @@ import org.agrona.MutableDirectBuffer;
  * #await} blocks. A thread that stops polling holds up no other, and no keep-alive.
  */
 public final class BufferClient {
+    static final String UNPOLLED = "the replies that wait to be polled take a quarter of the heap";
+
     /** Receives the end of each request, on the thread that polls. It may send further requests. */
     public interface Handler {
         /** The reply is valid only during the call. */
@@ -27,6 +30,7 @@ public final class BufferClient {
 
     private final SteleClient client;
     private final ClientContext context;
+    private final long endedBytesMax;
     private final BufferRequest claim;
     private final BufferReply reply = new BufferReply();
     private final Request.Receiver receiver = new Receiver();
@@ -44,7 +48,8 @@ public final class BufferClient {
     private int pendingCount;
     private boolean isPolling;
 
-    BufferClient(SteleClient client, ClientContext context) {
+    BufferClient(SteleClient client, ClientContext context, long endedBytesMax) {
+        this.endedBytesMax = endedBytesMax;
         this.client = client;
         this.context = context;
         claim = new BufferRequest(this, client.requests);
@@ -168,6 +173,11 @@ public final class BufferClient {
     private final class Receiver implements Request.Receiver {
         @Override
         public void onReply(Request request, DirectBuffer buffer, int offset, int length, boolean isLast) {
+            if (!request.isWrite && endedBytes > endedBytesMax) { // a read's length says nothing about its reply's
+                request.restart();
+                request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, UNPOLLED);
+                return;
+            }
             request.keep(buffer, offset, length);
             if (isLast && request.succeed()) {
                 onEnded(request);

@@ -275,11 +275,6 @@ public final class ClientContext {
         return this;
     }
 
-    /** Beyond the admitted requests, so that a keep-alive finds space behind them. */
-    int sendQueueCapacity() {
-        return (int) inFlightBytesMax + (4 << 20);
-    }
-
     /**
      * Whether a request beyond {@link #inFlightMax} or {@link #inFlightBytesMax} fails at once with {@code
      * RESOURCE_EXHAUSTED}. Otherwise the calling thread blocks, in order of arrival, until there is capacity. Its

@@ -67,12 +67,16 @@ final class Dispatcher {
         if ((backlog.isEmpty() || request.hasPriority) && dispatch(request)) {
             return;
         }
-        boolean mayRefuse = !isClosed && !request.isAdmitted;
+        // A request that fails fast does so for the limits, and not for a busy socket.
+        boolean mayRefuse = !isClosed && !request.isAdmitted && !(context.failFast && tryAdmit(request));
         if (mayRefuse && context.failFast) {
             refuse(request);
         } else if (mayRefuse && !request.hasPriority && !mayBlock() && backlog.isFull()) {
             request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, Backlog.FULL);
         } else {
+            if (!mayBlock()) {
+                request.shrink();
+            }
             CountDownLatch left = enqueue(request);
             if (mayBlock() && !context.failFast) {
                 Backlog.await(left);
@@ -91,7 +95,22 @@ final class Dispatcher {
 
     /** Whether a new request would be admitted at once. A closed client fails it at once. */
     boolean hasCapacity() {
-        return isClosed || (backlog.isEmpty() && capacity.isAvailable());
+        return isClosed || (backlog.isEmpty() && capacity.isAvailable() && !areConnectionsFull());
+    }
+
+    private boolean areConnectionsFull() {
+        for (ConnectionSlot slot : connectionSlots) {
+            Session session = slot.session();
+            if (session == null || !session.isFull()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean tryAdmit(Request request) {
+        request.isAdmitted = request.isAdmitted || capacity.tryAcquire(request.length, request.hasPriority);
+        return request.isAdmitted;
     }
 
     CompletableFuture<Void> awaitCapacity() {
@@ -127,13 +146,12 @@ final class Dispatcher {
 
     /** Admits a request, numbers a write if necessary, and sends it. Returns false if there is no capacity. */
     boolean dispatch(Request request) {
-        if (!request.isAdmitted && !request.isInternal && !isClosed) {
-            if (!capacity.tryAcquire(request.length, request.hasPriority)) {
+        if (!request.isInternal && !isClosed) {
+            if (!tryAdmit(request)) {
                 return false;
             }
-            request.isAdmitted = true;
             try {
-                request.writer.appendDeferredValue(request);
+                request.finishEncoding();
             } catch (OutOfMemoryError e) {
                 request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "cannot encode the request: " + e);
                 return true;
@@ -158,7 +176,7 @@ final class Dispatcher {
         waiting.remove(request); // before sending it, since a failure may add it again
         if (request.isSettled()) { // cancelled: it must not overwrite the caller's later writes
             request.drop(true, request.isUncertain());
-        } else if (!send(request)) {
+        } else if ((!request.hasPriority && backlog.hasRetries()) || !send(request)) {
             enqueue(request);
         }
     }

@@ -63,6 +63,8 @@ final class OperationWriter extends RequestEncoder<Void> {
      * Hands the encoded bytes and their kind to the request. A nested transaction goes through the log like a write.
      */
     void seal(Request request) {
+        memory.trim(limit); // back pressure does not count what a codec has reserved in vain
+        view.wrap(NO_BYTES);
         request.frame.wrap(buffer, 0, limit);
         request.length = limit + (deferredValue == null ? 0 : LENGTH_LENGTH + deferredValue.length());
         request.isWrite = hasWrite || txnCount > 1;

@@ -17,11 +17,21 @@ final class PooledBuffer {
     /** Makes space for {@code length} bytes after the first {@code limit}, which it keeps. */
     void reserve(int limit, int length) {
         if (length > bytes.capacity() - limit) {
-            byte[] longer = pool.takeArray(Math.addExact(limit, length));
-            bytes.getBytes(0, longer, 0, limit);
-            release();
-            bytes.wrap(longer);
+            move(limit, pool.takeArray(Math.addExact(limit, length)));
         }
+    }
+
+    /** Gives back an array of which the first {@code limit} bytes, which it keeps, are less than half. */
+    void trim(int limit) {
+        if (bytes.capacity() > OWN_LENGTH && limit < bytes.capacity() / 2) {
+            move(limit, limit <= OWN_LENGTH ? own : pool.takeArray(limit));
+        }
+    }
+
+    private void move(int limit, byte[] target) {
+        bytes.getBytes(0, target, 0, limit);
+        release();
+        bytes.wrap(target);
     }
 
     void release() {

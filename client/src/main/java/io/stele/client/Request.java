@@ -28,6 +28,10 @@ final class Request implements ReplyHandler {
 
     private static final byte[] NO_BYTES = {};
 
+    // About what the objects of a queued request, and those of its writer, take on the heap:
+    private static final int OBJECT_BYTES = 384;
+    private static final int WRITER_BYTES = 1152;
+
     /** Takes a request's reply or failure to the application. */
     interface Receiver {
         /** A whole reply, or a chunk of a range or snapshot. After the last, it must call {@link Request#succeed}. */
@@ -43,7 +47,9 @@ final class Request implements ReplyHandler {
     }
 
     final SteleClient client;
-    final OperationWriter writer;
+
+    /** Null after {@link #shrink}. */
+    OperationWriter writer;
 
     /** Exactly the encoded request, once it is admitted. */
     final HeapBuffer frame = new HeapBuffer(NO_BYTES);
@@ -153,6 +159,10 @@ final class Request implements ReplyHandler {
 
     /** Call once the receiver has finished with a request that has succeeded. */
     void recycle() {
+        if (writer == null) {
+            dropFrames();
+            return;
+        }
         writer.reset();
         frame.wrap(NO_BYTES);
         dropFrames();
@@ -172,6 +182,28 @@ final class Request implements ReplyHandler {
         isUncertain = false;
         use.lazySet(use.get() + 1);
         pool.give(this);
+    }
+
+    void finishEncoding() {
+        if (writer != null) {
+            writer.appendDeferredValue(this);
+        }
+    }
+
+    /** For a wait among any number of others: a short request keeps only its bytes, and is not reused. */
+    void shrink() {
+        if (length < WRITER_BYTES) {
+            finishEncoding();
+            byte[] bytes = new byte[length];
+            frame.getBytes(0, bytes);
+            frame.wrap(bytes);
+            writer = null;
+        }
+    }
+
+    /** About what the request takes on the heap while it is queued. */
+    int footprint() {
+        return length + OBJECT_BYTES + (writer == null ? 0 : WRITER_BYTES);
     }
 
     ReplyReader reader() {

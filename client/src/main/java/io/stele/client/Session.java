@@ -175,6 +175,10 @@ final class Session implements ServerHandler {
         return !isEtcd() && connection.wireVersion() >= PROBES_SCHEMA_VERSION_MIN;
     }
 
+    boolean isFull() {
+        return connection.isFull();
+    }
+
     boolean isEtcd() {
         return LinkConnection.isEtcd(connection);
     }

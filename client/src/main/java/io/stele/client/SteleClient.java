@@ -130,8 +130,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
         history = isForStreams ? parent.history : new History(this, this::onRestore);
         leaderMonitor = new LeaderMonitor(this, context);
-        connector = context.newConnector(
-                new DialerContext().loopCount(context.threadCount).ringCapacity(context.sendQueueCapacity()));
+        connector = context.newConnector(new DialerContext().loopCount(context.threadCount));
         if (!isForStreams) {
             callbacks.queue().connector = connector;
         }
@@ -242,7 +241,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Returns a new client for requests and watches without garbage, for one thread. It needs no closing. */
     public BufferClient newBufferClient() {
-        return new BufferClient(this, context);
+        return new BufferClient(this, context, Backlog.BYTES_MAX);
     }
 
     /**

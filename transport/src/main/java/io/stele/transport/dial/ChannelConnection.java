@@ -74,6 +74,11 @@ final class ChannelConnection implements ServerConnection, Runnable {
     }
 
     @Override
+    public boolean isFull() {
+        return queue.isFull();
+    }
+
+    @Override
     public boolean isWritable() {
         return channel.isWritable();
     }

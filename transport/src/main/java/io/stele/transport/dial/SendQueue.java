@@ -49,7 +49,7 @@ final class SendQueue {
         if (isClosed) {
             return SendResult.CLOSED;
         }
-        if (queuedBytes >= capacity) {
+        if (isFull()) {
             return SendResult.BACK_PRESSURED;
         }
         Chunk first = chunks.peekLast();
@@ -74,6 +74,10 @@ final class SendQueue {
         }
         queuedBytes += FrameDescriptor.LENGTH_LENGTH + length;
         return SendResult.QUEUED;
+    }
+
+    synchronized boolean isFull() {
+        return queuedBytes >= capacity;
     }
 
     synchronized int chunkCount() {

@@ -30,6 +30,11 @@ public interface ServerConnection {
     /** False while the socket is full, because the server has not read earlier requests. */
     boolean isWritable();
 
+    /** Whether so much waits for the socket that {@link #send} would be back pressured. */
+    default boolean isFull() {
+        return false;
+    }
+
     /** Closes the connection, and notifies the handler. */
     void close();
 }
