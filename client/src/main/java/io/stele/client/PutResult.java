@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.Optional;
+
 /** The result of a put. {@code previous} is null unless it was requested and the key existed. */
 public record PutResult(Header header, KeyValue previous) implements OpResult {
     /** The previous pair, if it was requested and the key existed. */

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.Optional;
+
 /**
  * A put or delete of one key.
  *

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongPredicate;
+
 /**
  * The revisions that a local copy of a prefix must reach to show its own client's writes, as {@code PrefixCache} does.
  * A write is recorded before its caller learns that it has succeeded. The revisions may be higher than necessary: a

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+
 /** Tells a client's open {@link WriteTracker}s which keys its writes have named. It allocates nothing for a write. */
 final class WriteTrackers {
     private final BooleanSupplier inNetworkThread;

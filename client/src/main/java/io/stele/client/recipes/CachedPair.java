@@ -4,6 +4,7 @@ import io.stele.client.Bytes;
 import io.stele.client.KeyValue;
 import java.util.Optional;
 import java.util.function.Function;
+
 /** A pair in a cache, with the results that reads return for it, so that they allocate nothing. */
 final class CachedPair {
     private record Decoded(Object decoder, Optional<?> value) {}

@@ -6,6 +6,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+
 /**
  * The values of a {@link PrefixCache} as objects. The first read of a value decodes it, and the cache keeps the object
  * until the key changes. All readers share that object, so they must not modify it. If the decoder throws, so do the

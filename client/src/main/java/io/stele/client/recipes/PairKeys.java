@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.NavigableSet;
 import java.util.SortedSet;
+
 /** The keys of a {@link PairMap}. */
 final class PairKeys extends AbstractSet<Bytes> implements NavigableSet<Bytes> {
     private final PairMap<?> map;

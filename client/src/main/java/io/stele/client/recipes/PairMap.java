@@ -19,6 +19,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+
 /**
  * A range of a {@link PairTree} as an immutable map. Positions count from the map's first key, in its own direction.
  */

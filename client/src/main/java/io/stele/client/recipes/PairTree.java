@@ -3,6 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.KeyValue;
 import java.util.List;
+
 /** An immutable, weight-balanced search tree of pairs. A change copies one path, and shares the rest. */
 final class PairTree {
     static final PairTree EMPTY = new PairTree();

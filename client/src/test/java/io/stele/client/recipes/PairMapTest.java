@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+
 /** Compares the cache's map, and views of views of it, with a {@link TreeMap}. */
 final class PairMapTest {
     private final SplittableRandom random = new SplittableRandom(1);

@@ -2,6 +2,7 @@ package io.stele.machine.auth;
 
 import io.stele.transport.MessageSequence;
 import org.agrona.DirectBuffer;
+
 /** The keys that a principal may read in one state of the users and roles. Immutable, so any thread may use it. */
 public final class ReadableKeys {
     static final ReadableKeys ALL = new ReadableKeys(null);

@@ -2,6 +2,7 @@ package io.stele.server.config;
 
 import io.stele.index.IndexContext;
 import io.stele.transport.platform.DirectMemory;
+
 /** The defaults that follow the host's cores and memory, or a container's limits. They are fixed at the start. */
 final class HostDefaults {
     /** With fewer, a hand-off between two threads costs more than it frees. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+
 /** Additions whose timeouts differ, some of them shorter than the two round trips of a write. */
 final class CounterDeadlinesTest {
     @Test

@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import org.agrona.DirectBuffer;
+
 /**
  * Answers reads on the I/O thread that has received them. The node gives each such thread one, and only that thread
  * calls it. Each request that it takes gets one call of {@link Client#reply}, or is passed to the node.

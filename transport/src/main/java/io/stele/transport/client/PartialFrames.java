@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import java.util.concurrent.atomic.AtomicLong;
+
 /** The memory of native frames that have partly arrived. Threads share it, so that no limit depends on their number. */
 final class PartialFrames {
     private final long bytesMax;

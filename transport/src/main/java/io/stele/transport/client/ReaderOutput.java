@@ -7,6 +7,7 @@ import io.stele.transport.socket.FrameDescriptor;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
+
 /**
  * The replies of the {@link IoReader} on their way to one socket. Those of one turn share a system call.
  *

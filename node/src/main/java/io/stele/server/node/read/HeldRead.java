@@ -8,6 +8,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.IoReader;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
 /** A read that an I/O thread has taken. After its reply the node counts it, and returns it to that thread for reuse. */
 public final class HeldRead {
     /** A get of one key fits, unless the key is long. */

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
+
 /**
  * Answers one I/O thread's probes, and its point reads that hit the key index. It never refuses a request: whatever it
  * cannot answer goes to the node unchanged.

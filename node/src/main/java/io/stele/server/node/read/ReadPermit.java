@@ -2,6 +2,7 @@ package io.stele.server.node.read;
 
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.ReadableKeys;
+
 /**
  * The node's decision that I/O threads may answer one caller's reads of these keys. It holds within one view, and only
  * while the node renews it, because a token can expire without a log entry.

@@ -1,6 +1,7 @@
 package io.stele.server.node.read;
 
 import java.util.concurrent.atomic.AtomicLong;
+
 /**
  * Lets linearizable reads wait on their I/O threads for the node's read index. A ticket is the number of one of the
  * node's batches of reads. The node raises that number before it requests the batch's read index, so the request comes
