@@ -61,6 +61,17 @@ public final class ClientContext {
             return port < 0;
         }
 
+        /** Java 17 keeps the class of the last generated {@code equals} that has run, and with it the class loader. */
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Endpoint that && host.equals(that.host) && port == that.port && isTls == that.isTls;
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(host, port, isTls);
+        }
+
         @Override
         public String toString() {
             return isUnix() ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
