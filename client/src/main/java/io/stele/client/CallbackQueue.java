@@ -334,9 +334,10 @@ final class CallbackQueue {
         return holder;
     }
 
-    /** The JDK marks the object on which a future parks a thread. Reading it twice ties the flag to this wait. */
+    /** A future parks a thread on an object of a known type. Reading it twice ties the flag to this wait. */
     private boolean awaitsQueue(Thread thread) {
-        return LockSupport.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask wait
+        Object wait = LockSupport.getBlocker(thread);
+        return (wait instanceof CompletableFuture.AsynchronousCompletionTask || wait instanceof ReplyFuture<?>)
                 && worker.mayAwaitQueue
                 && wait.equals(LockSupport.getBlocker(thread));
     }

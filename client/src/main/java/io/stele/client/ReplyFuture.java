@@ -1,12 +1,18 @@
 package io.stele.client;
 
 import io.stele.client.internal.GuardedFuture;
-import io.stele.client.internal.Signal;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A future whose dependent stages do not run on the network thread that produces its outcome.
@@ -16,6 +22,8 @@ import java.util.function.BooleanSupplier;
  * extra thread switch, and return even while a callback is blocked or is itself the caller.
  */
 class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
+    private static final VarHandle WAITER = waiterHandle();
+
     private final BooleanSupplier inProducerThread;
 
     private final Callbacks callbacks;
@@ -31,8 +39,8 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
     /** Publishes {@link #value} and {@link #failure}. */
     private volatile boolean hasOutcome;
 
-    /** Wakes a blocked caller, which then completes this future. */
-    private volatile CompletableFuture<Void> waiter;
+    /** The blocked caller. When another thread takes it from here, it wakes and completes this future. */
+    private volatile Thread waiter;
 
     /** Whether the blocked caller is the callback that the queue waits for. */
     private volatile boolean waiterHasTurn;
@@ -71,8 +79,12 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
 
     @Override
     public boolean wakeWaiter() {
-        CompletableFuture<Void> blocked = waiter;
-        return blocked != null && blocked.complete(null);
+        Thread blocked = waiter;
+        if (blocked == null || !WAITER.compareAndSet(this, blocked, (Thread) null)) {
+            return false;
+        }
+        LockSupport.unpark(blocked);
+        return true;
     }
 
     /** Completes the future on the calling thread if its outcome is known. */
@@ -90,68 +102,169 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
 
     @Override
     public T join() {
-        CompletableFuture<Void> signal = beginWait();
-        if (signal != null) {
-            signal.join();
-            endWait(signal);
+        if (beginWait()) {
+            boolean wasInterrupted = false;
+            while (isBlocked()) {
+                park(0);
+                wasInterrupted |= Thread.interrupted();
+            }
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+            endWait();
         }
         return super.join();
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        CompletableFuture<Void> signal = beginWait();
-        if (signal != null) {
-            try {
-                signal.get();
-            } finally {
-                endWait(signal);
+        if (beginWait()) {
+            while (isBlocked() && !Thread.currentThread().isInterrupted()) {
+                park(0);
             }
+            endInterruptibleWait();
         }
         return super.get();
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        CompletableFuture<Void> signal = beginWait();
-        if (signal != null) {
-            try {
-                signal.get(timeout, unit);
-            } finally {
-                endWait(signal);
+        long leftNs = unit.toNanos(timeout);
+        if (beginWait()) {
+            long endNs = System.nanoTime() + leftNs;
+            while (isBlocked() && leftNs > 0 && !Thread.currentThread().isInterrupted()) {
+                park(leftNs);
+                leftNs = endNs - System.nanoTime();
             }
+            endInterruptibleWait();
         }
-        return super.get(timeout, unit);
+        return super.get(leftNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the signal to wait for, or null to wait like any other future. */
-    private CompletableFuture<Void> beginWait() {
+    /** Makes the calling thread the waiter. If false, it waits as for any other future. */
+    private boolean beginWait() {
         if (isDone()) {
-            return null;
+            return false;
         }
         if (inProducerThread.getAsBoolean()) {
             throw GuardedFuture.selfWait();
         }
         callbacks.queue().endBatch();
-        boolean hasStages = getNumberOfDependents() > 0;
+        boolean hasStages = getNumberOfDependents() > 0 || waiter != null;
         callbacks.queue().mayAwaitQueue(hasStages || followsHandler);
         if (hasStages) {
-            return null;
+            return false;
         }
-        CompletableFuture<Void> signal = new Signal<>();
-        var unused = handle((result, cause) -> signal.complete(null));
         waiterHasTurn = callbacks.queue().hasTurn();
-        waiter = signal;
-        if (hasOutcome && (waiterHasTurn || callbacks.mayRelease())) {
-            signal.complete(null);
+        if (!WAITER.compareAndSet(this, (Thread) null, Thread.currentThread())) {
+            callbacks.queue().mayAwaitQueue(true);
+            return false;
         }
-        return signal;
+        if (hasOutcome && (waiterHasTurn || callbacks.mayRelease())) {
+            wakeWaiter();
+        }
+        return true;
     }
 
-    private void endWait(CompletableFuture<Void> signal) {
+    private boolean isBlocked() {
+        return Thread.currentThread().equals(waiter) && !isDone();
+    }
+
+    private void endWait() {
         callbacks.queue().mayAwaitQueue(true);
-        if (!signal.complete(null)) { // otherwise the wait has timed out, and the queue completes this future
+        // If this thread is still the waiter, its wait has timed out, and the queue completes this future.
+        if (!WAITER.compareAndSet(this, Thread.currentThread(), (Thread) null)) {
             run();
+        }
+    }
+
+    private void endInterruptibleWait() throws InterruptedException {
+        endWait();
+        if (!isDone() && Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+    }
+
+    /** {@code ns}: 0 for no limit. A fork-join pool may add a thread meanwhile, as it does for any future. */
+    private void park(long ns) {
+        if (!ForkJoinTask.inForkJoinPool()) {
+            parkThread(ns);
+            return;
+        }
+        try {
+            ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
+                @Override
+                public boolean block() {
+                    parkThread(ns);
+                    return true;
+                }
+
+                @Override
+                public boolean isReleasable() {
+                    return !isBlocked();
+                }
+            });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void parkThread(long ns) {
+        if (!isBlocked()) {
+            return; // the pool may have used up this thread's permit
+        }
+        if (ns == 0) {
+            LockSupport.park(this);
+        } else {
+            LockSupport.parkNanos(this, ns);
+        }
+    }
+
+    // The waiter is no dependent stage, which would be garbage. So each way to complete this future wakes it.
+
+    @Override
+    public boolean complete(T result) {
+        return afterCompletion(super.complete(result));
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable cause) {
+        return afterCompletion(super.completeExceptionally(cause));
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterrupt) {
+        return afterCompletion(super.cancel(mayInterrupt));
+    }
+
+    @Override
+    public void obtrudeValue(T result) {
+        super.obtrudeValue(result);
+        wakeWaiter();
+    }
+
+    @Override
+    public void obtrudeException(Throwable cause) {
+        super.obtrudeException(cause);
+        wakeWaiter();
+    }
+
+    @Override
+    public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+        var unused = whenComplete((result, cause) -> wakeWaiter());
+        return super.completeAsync(supplier, executor);
+    }
+
+    private boolean afterCompletion(boolean isCompleted) {
+        wakeWaiter();
+        return isCompleted;
+    }
+
+    private static VarHandle waiterHandle() {
+        try {
+            return MethodHandles.lookup().findVarHandle(ReplyFuture.class, "waiter", Thread.class);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("ReplyFuture has no field 'waiter'", e);
         }
     }
 }
