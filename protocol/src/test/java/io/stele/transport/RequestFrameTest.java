@@ -93,7 +93,7 @@ class RequestFrameTest {
         assertEquals(
                 GoodbyeReason.UNKNOWN_MESSAGE, RequestFrame.refusal(buffer, 0, Requests.txnReply(buffer, 0, 1, 0)));
         Requests.put(buffer, 0, 1, "key", new byte[1]);
-        for (int templateId : new int[] {0, 1, 2, 3, 9, 14, 50, 110, 255, 256, 65535}) {
+        for (int templateId : new int[] {0, 1, 2, 3, 14, 19, 50, 110, 255, 256, 65535}) {
             buffer.putShort(2, (short) templateId);
             assertEquals(GoodbyeReason.UNKNOWN_MESSAGE, RequestFrame.refusal(buffer, 0, 46), "template " + templateId);
         }
