@@ -476,6 +476,9 @@ final class Claim {
         synchronized (this) {
             wanted = settlement;
         }
+        if (wanted == null && isCreationRepeated && request.isOnOwnLease()) {
+            return revokeIf(compares);
+        }
         if (wanted == null || wanted.evidence() == null) {
             List<Op> ops = wanted == null ? List.of(Op.delete(key)) : wanted.ops();
             return FencedWrite.commit(client, new Op.Txn(compares, ops, List.of()))
@@ -495,6 +498,14 @@ final class Claim {
             return copyIf(compares, wanted.copy())
                     .thenCompose(copied -> settle(compares, wanted.ops(), wanted.evidence()));
         });
+    }
+
+    /** Removes the key with its lease. After a deletion, a late copy of the creation could bring it back. */
+    private CompletableFuture<Boolean> revokeIf(List<Compare> compares) {
+        return FencedWrite.commit(client, new Op.Txn(compares, List.of(Op.get(key)), List.of()))
+                .thenCompose(owned -> owned.succeeded()
+                        ? ownLease.revocation().first.thenApply(revoked -> true)
+                        : CompletableFuture.completedFuture(false));
     }
 
     /** A plain put is the shortest request that holds the value. It has no fence, so it may leave a second copy. */

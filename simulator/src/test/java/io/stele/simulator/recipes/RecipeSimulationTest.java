@@ -38,6 +38,11 @@ final class RecipeSimulationTest {
         assertDoesNotThrow(() -> new RecipeSimulation(Contract.STELE.name()).applyAsLong(7589));
     }
 
+    @Test
+    void shouldLetNoLateCreationBringBackAReleasedKey() {
+        assertDoesNotThrow(() -> new RecipeSimulation(Contract.STELE.name()).applyAsLong(5158));
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldRepeatARunFromItsSeed(Contract contract) {
