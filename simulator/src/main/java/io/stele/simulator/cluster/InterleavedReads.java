@@ -6,7 +6,6 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.peer.MessageReader;
-import io.stele.server.sim.SimThread;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
@@ -68,7 +67,7 @@ final class InterleavedReads {
                 return workCount;
             }
             mode = Mode.READS_WITHIN_CYCLE;
-            return member.host.step(SimThread.NODE);
+            return member.runCycle();
         } finally {
             mode = Mode.OFF;
         }
@@ -89,7 +88,7 @@ final class InterleavedReads {
     void onIndexAccess() {
         if (mode == Mode.CYCLE_WITHIN_READ && accessesBeforeCycle-- == 0) {
             mode = Mode.OFF;
-            workCount = member.host.step(SimThread.NODE);
+            workCount = member.runCycle();
         } else if (mode == Mode.READS_WITHIN_CYCLE && raft().commitIndex() > member.applied()) {
             mode = Mode.OFF;
             if (read()) {

@@ -33,6 +33,11 @@ final class MemberClock implements NanoClock {
         isFirst = true;
     }
 
+    /** The true time at which the next reading returns. */
+    long nextReadingNs() {
+        return time.nanoTime() + (leftNs > 0 && !isFirst ? readingNs : 0);
+    }
+
     @Override
     public long nanoTime() {
         if (leftNs > 0 && !isFirst) {

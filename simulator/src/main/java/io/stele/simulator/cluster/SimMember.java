@@ -382,10 +382,9 @@ public final class SimMember {
         if (!isUp() || isLate(nodeSlot, pausedUntilNs) || isSyncing(nodeSlot)) {
             return;
         }
-        noteGap();
         world.onNodeTurn(this);
         boolean isLong = beginLongTurn();
-        int work = interleaved == null ? host.step(SimThread.NODE) : interleaved.stepNode();
+        int work = interleaved == null ? runCycle() : interleaved.stepNode();
         if (isLong) {
             clock.pass(0, 0);
         }
@@ -410,6 +409,12 @@ public final class SimMember {
         long waitNs = work > 0 ? world.options.cycleNs : node().nodeAgent().dueNs(sleepNs());
         world.scheduler.sooner(nodeSlot, nowNs + waitNs);
         deliverReplies();
+    }
+
+    /** A pause ends here, and not before a read that surrounds the cycle: in a long turn, that read takes time. */
+    int runCycle() {
+        noteGap();
+        return host.step(SimThread.NODE);
     }
 
     /** Gives the I/O thread a turn between two duty cycles. It runs even while the node thread waits for a sync. */
@@ -461,20 +466,20 @@ public final class SimMember {
 
     /** A gap of half an election timeout between duty cycles is a process pause, which stops the lease clock. */
     private void noteGap() {
-        sleptNs += gapNs();
-        lastTurnNs = world.time.nanoTime();
+        sleptNs += gapNs(clock.nextReadingNs());
+        lastTurnNs = clock.nextReadingNs();
     }
 
     /** The time since the last duty cycle, if that counts as a pause; otherwise 0. */
-    private long gapNs() {
-        long sinceNs = world.time.nanoTime() - lastTurnNs;
+    private long gapNs(long nowNs) {
+        long sinceNs = nowNs - lastTurnNs;
         long longNs = world.options.electionMs * MS_NS / 2;
         return sinceNs > longNs + longNs * world.options.driftPpmMax / 1_000_000 + MS_NS ? sinceNs : 0;
     }
 
     /** The total time for which this process has been paused. */
     long sleptNs() {
-        return sleptNs + gapNs();
+        return sleptNs + gapNs(world.time.nanoTime());
     }
 
     boolean isStalled() {
