@@ -1,13 +1,13 @@
 package io.stele.client;
 
 import io.stele.client.internal.GuardedFuture;
+import io.stele.client.internal.Signal;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -41,6 +41,9 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
 
     /** The blocked caller. When another thread takes it from here, it wakes and completes this future. */
     private volatile Thread waiter;
+
+    /** What the waiter blocks on, if it belongs to a fork-join pool. */
+    private volatile Signal<Void> signal;
 
     /** Whether the blocked caller is the callback that the queue waits for. */
     private volatile boolean waiterHasTurn;
@@ -84,6 +87,10 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
             return false;
         }
         LockSupport.unpark(blocked);
+        Signal<Void> woken = signal;
+        if (woken != null) {
+            woken.complete(null);
+        }
         return true;
     }
 
@@ -185,38 +192,31 @@ class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task 
         }
     }
 
-    /** {@code ns}: 0 for no limit. A fork-join pool may add a thread meanwhile, as it does for any future. */
+    /** {@code ns}: 0 for no limit. */
     private void park(long ns) {
-        if (!ForkJoinTask.inForkJoinPool()) {
-            parkThread(ns);
-            return;
-        }
-        try {
-            ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
-                @Override
-                public boolean block() {
-                    parkThread(ns);
-                    return true;
-                }
-
-                @Override
-                public boolean isReleasable() {
-                    return !isBlocked();
-                }
-            });
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void parkThread(long ns) {
-        if (!isBlocked()) {
-            return; // the pool may have used up this thread's permit
-        }
-        if (ns == 0) {
+        if (Thread.currentThread() instanceof ForkJoinWorkerThread) {
+            awaitSignal(ns == 0 ? Long.MAX_VALUE : ns);
+        } else if (ns == 0) {
             LockSupport.park(this);
         } else {
             LockSupport.parkNanos(this, ns);
+        }
+    }
+
+    /** A fork-join pool replaces a thread that waits for a future, but not one that parks. */
+    private void awaitSignal(long ns) {
+        Signal<Void> woken = new Signal<>();
+        signal = woken;
+        try {
+            if (isBlocked()) {
+                woken.get(ns, TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException e) {
+            // The caller compares the time with its own deadline.
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("a signal never fails", e);
         }
     }
 
