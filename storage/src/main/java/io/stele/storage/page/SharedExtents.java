@@ -31,7 +31,7 @@ public final class SharedExtents {
     private final Pages pages;
     private final ValueWriter writer;
     private final GracePeriods grace;
-    /** Shared during a copy, and exclusive for good once the store closes. */
+    /** A copy holds it shared. Closing the store takes it exclusively, and never releases it. */
     private final StampedLock mapping = new StampedLock();
 
     private final AtomicLong moveCount = new AtomicLong();
