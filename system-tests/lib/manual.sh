@@ -186,8 +186,10 @@ mkdir "$work/home"
 cd "$work/home" || exit
 ln -s "$home"/{bin,deploy,system-tests} .
 PATH=/usr/local/bin:$home/bin:$PATH
+# shellcheck disable=SC2034 # for a scenario whose page replaces the options
+given_java_options=${STELE_JAVA_OPTS:-}
 # A slow machine must not fail the test.
-export STELECTL_DIAL_TIMEOUT=1m STELECTL_COMMAND_TIMEOUT=1m STELE_JAVA_OPTS=-XX:TieredStopAtLevel=1
+export STELECTL_DIAL_TIMEOUT=1m STELECTL_COMMAND_TIMEOUT=1m STELE_JAVA_OPTS+=' -XX:TieredStopAtLevel=1'
 
 # This shell is the first process of its namespace, so all others end with it.
 exec 3>&2

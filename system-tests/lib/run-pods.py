@@ -122,6 +122,8 @@ class Pod:
                     continue
                 value = data[source["key"]]
             variables[variable["name"]] = value
+        # The script's options declare the cores, in place of a CPU limit.
+        variables["STELE_JAVA_OPTS"] = " ".join(source.get("STELE_JAVA_OPTS", "") for source in (os.environ, variables))
         return variables
 
     def volume(self, volume):

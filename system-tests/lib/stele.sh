@@ -6,6 +6,7 @@
 #   $stele, $stelectl, $bench              the commands, as arrays; STELE, STELECTL and BENCH override them
 #
 # Environment: DATA is the parent of $work, KEEP_LOGS a directory that receives the logs, ETCD the etcd program.
+# STELE_JAVA_OPTS has the number of cores that ../run declares: append to it, and pass it on to every member.
 
 home=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")
 lib=$home/system-tests/lib

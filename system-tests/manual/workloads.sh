@@ -6,7 +6,7 @@ page docs/seven-questions.md
 page docs/tuning.md
 
 page docs/testing.md
-unset STELE_JAVA_OPTS
+export STELE_JAVA_OPTS=$given_java_options
 omit '^system-tests/(install-tools|scripts/|run +[^- ])' 'starts the system tests, of which this is one'
 
 page docs/benchmarks.md

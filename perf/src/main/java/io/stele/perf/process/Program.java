@@ -66,6 +66,9 @@ public record Program(List<String> command, Map<String, String> environment) {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(flags);
         command.addAll(SMALL_JVM);
+        Stream.of(System.getenv().getOrDefault("STELE_JAVA_OPTS", "").split("\\s+", -1)) // as bin/stele does
+                .filter(option -> !option.isEmpty())
+                .forEach(command::add);
         command.addAll(List.of("-cp", classPath, mainClass));
         // A variable, because releases would reject the flag.
         return new Program(List.copyOf(command), Map.of("STELE_WARM_UP_TIMEOUT", "0"));
