@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.LeaderKills;
+import io.stele.perf.dev.crash.LeaderKills;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
 import java.nio.file.Path;

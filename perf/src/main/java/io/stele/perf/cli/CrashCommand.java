@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.ClusterCrashLoop;
-import io.stele.perf.crash.CrashLoop;
+import io.stele.perf.dev.crash.ClusterCrashLoop;
+import io.stele.perf.dev.crash.CrashLoop;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ScratchDirectory;
 import java.io.IOException;

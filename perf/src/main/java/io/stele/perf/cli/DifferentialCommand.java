@@ -1,8 +1,8 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.differential.DifferentialPlan;
-import io.stele.perf.differential.DifferentialResult;
-import io.stele.perf.differential.DifferentialRun;
+import io.stele.perf.dev.differential.DifferentialPlan;
+import io.stele.perf.dev.differential.DifferentialResult;
+import io.stele.perf.dev.differential.DifferentialRun;
 import io.stele.perf.option.Subcommand;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.TextTable;

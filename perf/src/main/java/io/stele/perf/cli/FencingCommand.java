@@ -1,8 +1,8 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.fencing.FencingPlan;
-import io.stele.perf.fencing.FencingResult;
-import io.stele.perf.fencing.FencingRun;
+import io.stele.perf.dev.fencing.FencingPlan;
+import io.stele.perf.dev.fencing.FencingResult;
+import io.stele.perf.dev.fencing.FencingRun;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import java.io.IOException;

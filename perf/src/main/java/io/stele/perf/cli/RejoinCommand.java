@@ -1,8 +1,8 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.RejoinPlan;
-import io.stele.perf.crash.RejoinResult;
-import io.stele.perf.crash.RejoinRun;
+import io.stele.perf.dev.crash.RejoinPlan;
+import io.stele.perf.dev.crash.RejoinResult;
+import io.stele.perf.dev.crash.RejoinRun;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.report.Figures;

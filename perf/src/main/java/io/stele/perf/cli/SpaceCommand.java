@@ -1,11 +1,11 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.dev.space.SpaceRun;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.report.Figures;
-import io.stele.perf.space.SpaceRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.stele.perf.load.Phase;
 import io.stele.perf.load.Scenario;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.DeviceWrites;
-import io.stele.perf.space.DirectoryLength;
+import io.stele.perf.platform.DirectoryLength;
 import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.Scoreboard.Unit;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.stele.perf.differential.DifferentialPlan;
-import io.stele.perf.differential.DifferentialResult;
-import io.stele.perf.differential.DifferentialRun;
+import io.stele.perf.dev.differential.DifferentialPlan;
+import io.stele.perf.dev.differential.DifferentialResult;
+import io.stele.perf.dev.differential.DifferentialRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.stele.systemtests.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stele.perf.fencing.FencingPlan;
-import io.stele.perf.fencing.FencingResult;
-import io.stele.perf.fencing.FencingRun;
+import io.stele.perf.dev.fencing.FencingPlan;
+import io.stele.perf.dev.fencing.FencingResult;
+import io.stele.perf.dev.fencing.FencingRun;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.stele.systemtests.bench;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.perf.dev.space.SpaceRun;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.Target;
-import io.stele.perf.space.SpaceRun;
 import io.stele.perf.target.Targets;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;

@@ -3,8 +3,8 @@ package io.stele.systemtests.crash;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.crash.ClusterCrashLoop;
-import io.stele.perf.crash.ClusterCrashLoop.Fault;
+import io.stele.perf.dev.crash.ClusterCrashLoop;
+import io.stele.perf.dev.crash.ClusterCrashLoop.Fault;
 import io.stele.perf.process.MemberHosts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.stele.systemtests.crash;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.crash.CrashLoop;
+import io.stele.perf.dev.crash.CrashLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.stele.systemtests.crash;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.crash.LeaderKills;
+import io.stele.perf.dev.crash.LeaderKills;
 import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;

@@ -15,7 +15,7 @@ import io.stele.client.Watch;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.client.recipes.PrefixCache;
-import io.stele.perf.crash.LeaderKills;
+import io.stele.perf.dev.crash.LeaderKills;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
