@@ -19,9 +19,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class LeaderRole {
     private static final int ROUNDS_IN_FLIGHT_MAX = 4;
 
-    /** Only heartbeats carry round trips, disk times and priorities, so appends put one off for at most this long. */
-    private static final int HEARTBEAT_INTERVALS_MAX = 4;
-
     private final RaftState raft;
     private final RaftConfig config;
     private final RaftLog log;
@@ -38,8 +35,6 @@ final class LeaderRole {
     private long confirmedRound;
     private int heartbeatElapsed;
     private int checkElapsed;
-    private long appendedTicks;
-    private long lastIndexAtTick;
 
     LeaderRole(RaftState raft) {
         this.raft = raft;
@@ -177,41 +172,13 @@ final class LeaderRole {
             raft.becomeFollower(raft.term(), 0); // removed, and the leadership transfer has ended
             return;
         }
-        if (heartbeatElapsed >= config.heartbeatTicks() && !mayPutOffHeartbeat()) {
-            broadcastHeartbeat();
-        }
-        lastIndexAtTick = log.lastIndex();
-    }
-
-    /**
-     * Whether an append of the last heartbeat interval does a heartbeat's work. Appends can be held up where heartbeats
-     * are not, so every member must have acknowledged those from before the last tick.
-     */
-    private boolean mayPutOffHeartbeat() {
-        if (raft.ticks() - appendedTicks > config.heartbeatTicks()
-                || heartbeatElapsed >= HEARTBEAT_INTERVALS_MAX * config.heartbeatTicks()
-                || !reads.isEmpty()
-                || transfer.isUnderWay()) {
-            return false;
-        }
-        for (int i = 0; i < progress.count(); i++) {
-            Progress member = progress.at(i);
-            boolean isSettled = member.state() == Progress.State.REPLICATE
-                    && member.match() >= lastIndexAtTick
-                    && member.roundTrip().isMeasured();
-            if (member.memberId() != config.memberId() && !isSettled) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** See {@link Raft#onAppendsPaused}. */
-    void onAppendsPaused() {
-        appendedTicks = raft.ticks() - config.heartbeatTicks() - 1;
         if (heartbeatElapsed >= config.heartbeatTicks()) {
             broadcastHeartbeat();
         }
+    }
+
+    int ticksUntilHeartbeat() {
+        return config.heartbeatTicks() - heartbeatElapsed;
     }
 
     private boolean quorumIsAlive() {
@@ -310,7 +277,6 @@ final class LeaderRole {
             assert log.term(agreed) == raft.term() : "entry " + agreed + " of an earlier term is committed by count";
             raft.commitTo(agreed);
             window.commitTo(agreed);
-            appendedTicks = raft.ticks(); // the commit index leaves in an append
             replicator.wake();
             leaveJointIfDue();
         }
@@ -364,7 +330,6 @@ final class LeaderRole {
         assert raft.role() == Role.LEADER && raft.outbox().isHardStateDurable() : "appends without being elected";
         long logIndex = log.append(raft.term(), type, payload, offset, length);
         window.add(logIndex, length);
-        appendedTicks = raft.ticks();
         replicator.wake();
         raft.trace().onAppend(config.memberId(), logIndex, raft.term());
         return logIndex;

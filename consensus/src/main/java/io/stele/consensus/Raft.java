@@ -89,15 +89,13 @@ public final class Raft implements Leadership, Proposer {
         state.tick();
     }
 
-    /**
-     * A heartbeat interval has passed since the last append, so a heartbeat that it has put off leaves now. Ticks are
-     * too coarse for that: without this call, the heartbeat is up to one tick late.
-     */
-    public void onAppendsPaused() {
-        assert !readyTaken;
+    @Override
+    public int ticksUntilDue() {
         if (isLeader()) {
-            leader.onAppendsPaused();
+            return leader.ticksUntilHeartbeat();
         }
+        boolean follows = state.role() == Role.FOLLOWER && state.leaderId() != 0;
+        return follows ? Math.max(1, config.heartbeatTicks() + 1 - leaderSilentTicks()) : 1;
     }
 
     /** Processes a message. Throws, leaving the core unchanged, on one that no correct member sends. */

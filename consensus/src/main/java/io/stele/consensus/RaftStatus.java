@@ -30,6 +30,12 @@ public interface RaftStatus {
     /** Ticks since this follower heard from its leader; 0 if it has no leader or is not a follower. */
     int leaderSilentTicks();
 
+    /**
+     * Raft's deadline: a leader's next heartbeat, or the tick at which a follower misses one. Without a timely leader
+     * it is the next tick. The earlier ticks may be given late, but before the next message.
+     */
+    int ticksUntilDue();
+
     /** The active configuration: as of the last committed change. */
     Membership membership();
 

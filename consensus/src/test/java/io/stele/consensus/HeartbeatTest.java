@@ -1,15 +1,13 @@
 package io.stele.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Acknowledged appends stand in for heartbeats. */
+/** Heartbeats keep a fixed schedule, and Raft's deadline tells it. */
 final class HeartbeatTest {
     private static final int INTERVAL_TICKS = 2;
     private static final int TICKS = 800;
@@ -19,80 +17,47 @@ final class HeartbeatTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 20, 50, 80, 100})
-    void shouldReachEachFollowerInEveryIntervalAndSendAHeartbeatInEveryFourth(int writePercent) {
-        int count = countHeartbeats(writePercent, false);
-        assertTrue(count <= TICKS / INTERVAL_TICKS * (100 - writePercent * 0.7) / 100, count + " heartbeats");
-    }
-
-    @Test
-    void shouldSendEveryHeartbeatWhileAFollowerAcknowledgesNothing() {
-        assertEquals(TICKS / INTERVAL_TICKS, countHeartbeats(100, true), 1);
-    }
-
-    @Test
-    void shouldCountTheIntervalFromTheAppendThatCarriesTheCommitIndex() {
+    void shouldSendAHeartbeatAtEachDeadlineWhateverIsWritten(int writePercent) {
         timed.awaitLeader(5000);
         timed.run(500);
         TestMember leader = cluster.leader();
-        if (!tickSendsHeartbeat(leader)) {
-            assertTrue(tickSendsHeartbeat(leader));
-        }
-        leader.propose("x");
-        cluster.work(leader);
-
-        assertFalse(tickSendsHeartbeat(leader)); // the entry commits after this tick
-        assertFalse(tickSendsHeartbeat(leader));
-        assertFalse(tickSendsHeartbeat(leader)); // the second tick can come after little more than half an interval
-        leader.raft().onAppendsPaused();
-        assertTrue(sendsHeartbeat(leader));
-    }
-
-    private boolean tickSendsHeartbeat(TestMember leader) {
-        leader.raft().tick();
-        return sendsHeartbeat(leader);
-    }
-
-    private boolean sendsHeartbeat(TestMember leader) {
-        cluster.work(leader);
-        boolean isSent =
-                cluster.inFlight().stream().anyMatch(packet -> packet.message().type() == MessageType.HEARTBEAT);
-        cluster.settle();
-        return isSent;
-    }
-
-    private int countHeartbeats(int writePercent, boolean isFollowerDown) {
-        timed.awaitLeader(5000);
-        timed.run(500);
-        TestMember leader = cluster.leader();
-        long follower = leader.id() % 3 + 1;
-        if (isFollowerDown) {
-            cluster.member(follower).crash(0);
-        }
         Random random = new Random(writePercent);
         int count = 0;
-        int appendTick = 0;
-        int contactTick = 0;
-        int heartbeatTick = 0;
-        for (int tick = 1; tick <= TICKS; tick++) {
+        for (int tick = 0; tick < TICKS; tick++) {
+            boolean isDue = leader.raft().ticksUntilDue() == 1;
             leader.raft().tick();
             if (random.nextInt(100) < writePercent) {
                 leader.propose("x");
-                appendTick = tick;
-            } else if (tick - appendTick == INTERVAL_TICKS) {
-                leader.raft().onAppendsPaused();
             }
             cluster.work(leader);
-            for (Packet packet : cluster.inFlight()) {
-                if (packet.to() == follower) {
-                    contactTick = tick;
-                    heartbeatTick = packet.message().type() == MessageType.HEARTBEAT ? tick : heartbeatTick;
-                }
-            }
-            count += heartbeatTick == tick ? 1 : 0;
+            assertEquals(isDue, isInFlight(MessageType.HEARTBEAT), "tick " + tick);
+            count += isDue ? 1 : 0;
             cluster.settle();
-            assertTrue(
-                    tick - contactTick < INTERVAL_TICKS && tick - heartbeatTick < 4 * INTERVAL_TICKS, "tick " + tick);
         }
-        return count;
+        assertEquals(TICKS / INTERVAL_TICKS, count);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotCampaignBeforeTheDeadline(boolean hasLeaderStopped) {
+        timed.awaitLeader(5000);
+        timed.run(500);
+        cluster.settle();
+        TestMember follower = cluster.member(cluster.leader().id() % 3 + 1);
+        if (hasLeaderStopped) {
+            follower.raft().onPeerStopped(cluster.leader().id());
+        }
+        int ticksUntilDue = 0;
+        for (int tick = 0; !isInFlight(MessageType.PRE_VOTE); tick++) {
+            assertTrue(tick < TICKS, "the follower never campaigns");
+            ticksUntilDue = follower.raft().ticksUntilDue();
+            follower.raft().tick();
+            cluster.work(follower);
+        }
+        assertEquals(1, ticksUntilDue);
+    }
+
+    private boolean isInFlight(MessageType type) {
+        return cluster.inFlight().stream().anyMatch(packet -> packet.message().type() == type);
     }
 }

@@ -31,7 +31,6 @@ import io.stele.server.node.NodeStatus;
 import io.stele.server.node.NodeThreads;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.ParkingIdleStrategy;
-import io.stele.server.node.agent.TickSchedule;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.diagnostics.RequestTraces;
 import io.stele.server.node.state.NodeIdentity;
@@ -454,8 +453,7 @@ public final class Server implements AutoCloseable {
             ClientLinkContext context = listeners.context(identity.clusterId(), identity.memberId());
             peers.addListeners(listeners);
             long yieldNs = config.threadingMode() == ThreadingMode.DEDICATED ? Long.MAX_VALUE : NodeThreads.YIELD_NS;
-            long sleepNsMax = TickSchedule.sleepNsMax(TimeUnit.MILLISECONDS.toNanos(config.heartbeatIntervalMs()));
-            NodeSleep sleep = new NodeSleep(context, config.ioThreads(), yieldNs, sleepNsMax, peers.sockets());
+            NodeSleep sleep = new NodeSleep(context, config.ioThreads(), yieldNs, peers.sockets());
             idle = sleep.idle();
             link = sleep.link();
             if ((warmUpTimeoutNs > 0 && !listeners.listensEarly()) || isScratch) {

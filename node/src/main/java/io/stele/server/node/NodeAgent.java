@@ -45,8 +45,8 @@ import org.agrona.concurrent.NanoClock;
  * The single writer: all state of the node changes in {@link #doWork()}, on one thread, in these phases.
  *
  * <pre>
- *   receive     peer frames, client requests, completed fsyncs
- *   replicate   tick Raft, append to the WAL, send to peers
+ *   receive     ticks, peer frames, client requests, completed fsyncs
+ *   replicate   append to the WAL; appends and acknowledgements leave
  *   apply       committed entries, their replies and their watch events
  *   supervise   membership, alarms, corruption check, leadership transfer, index builds, backup
  *   respond     confirmed reads; on a tick, timeouts; flush both links
@@ -54,7 +54,7 @@ import org.agrona.concurrent.NanoClock;
  *   maintain    checkpoints, compaction, page reclamation
  * </pre>
  *
- * <p>A {@linkplain TickSchedule quiet} node that wakes only for a heartbeat or the peer link runs just the first two.
+ * <p>After a cycle without work, the node sleeps until the earliest deadline of its parts, or until input arrives.
  */
 public final class NodeAgent implements Agent {
     private final CycleTime time;
@@ -93,9 +93,10 @@ public final class NodeAgent implements Agent {
     private long lastCycleNs;
     private boolean areTimersDue;
 
-    /** Whether the phases after replicate found nothing to do when they last ran. */
-    private boolean isSettled;
+    /** Whether Raft has sent more than a commit index since the last flush. */
+    private boolean hasUrgentOutput;
 
+    private boolean hasSentHeartbeat;
     private long sleepNs;
     private volatile NodeStatus status = new NodeStatus(false, 0, 0, false, false, false, false);
     private volatile boolean isPublished;
@@ -104,7 +105,7 @@ public final class NodeAgent implements Agent {
         config = owners.config();
         time = owners.time();
         tickNs = config.tickNs();
-        ticks = new TickSchedule(tickNs, NodeConfig.TICKS_PER_HEARTBEAT);
+        ticks = new TickSchedule(tickNs);
         log = owners.log();
         raft = log.status();
         state = owners.state();
@@ -124,8 +125,7 @@ public final class NodeAgent implements Agent {
                 log, state, pipeline.completions(), views, time, diagnostics, backup, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
         handshake = new IncarnationHandshake(config, metadata, log, state, peers, provisionalPeers, nowNs);
-        corruptionCheck = new CorruptionCheck(
-                raft, state, state.integrity(), state.digests(), peers, config.heartbeatNs(), nowNs);
+        corruptionCheck = new CorruptionCheck(raft, state, state.integrity(), state.digests(), peers, tickNs, nowNs);
         recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);
         continuation = new Continuation(config, log, state, peers, handshake, diagnostics::onSurvey, nowNs);
         traffic = new PeerTraffic(
@@ -159,15 +159,14 @@ public final class NodeAgent implements Agent {
     @Override
     public int doWork() {
         try {
-            boolean wasWoken = waker.takeWakeUp();
             int workCount = ended(Phase.RECEIVE, receive(time.beginCycle()));
             workCount += ended(Phase.REPLICATE, replicate(time.nanoTime()));
-            if (!isQuiet(time.nanoTime()) || wasWoken || areTimersDue || !isSettled) {
-                workCount += runLaterPhases(workCount > 0);
-            } else {
-                peers.flush();
-            }
-            sleepNs = ticks.sleepNs(raft.isLeader(), time.nanoTime());
+            workCount += ended(Phase.APPLY, apply(workCount > 0));
+            workCount += ended(Phase.SUPERVISE, supervise(time.nanoTime()));
+            workCount += ended(Phase.RESPOND, respond(time.nanoTime()));
+            workCount += ended(Phase.CONTINUE, continueReads(workCount > 0, time.nanoTime()));
+            workCount += ended(Phase.MAINTAIN, maintain(workCount > 0, time.nanoTime()));
+            sleepNs = workCount > 0 ? 0 : untilEarliestDeadlineNs(time.nanoTime());
             waker.sleepAtMost(sleepNs);
             return workCount;
         } catch (StorageException e) {
@@ -179,30 +178,15 @@ public final class NodeAgent implements Agent {
         }
     }
 
-    private int runLaterPhases(boolean isBusy) {
-        isSettled = false;
-        int workCount = ended(Phase.APPLY, active(apply(isBusy)));
-        workCount += ended(Phase.SUPERVISE, supervise(time.nanoTime()));
-        workCount += ended(Phase.RESPOND, active(respond(time.nanoTime())));
-        workCount += ended(Phase.CONTINUE, active(continueReads(isBusy || workCount > 0, time.nanoTime())));
-        workCount += ended(Phase.MAINTAIN, active(maintain(isBusy || workCount > 0, time.nanoTime())));
-        isSettled = workCount == 0;
-        return workCount;
+    /** Timeouts need no deadline of their own: they are checked on a tick, and so at least once per heartbeat. */
+    private long untilEarliestDeadlineNs(long nowNs) {
+        long tickDueNs = ticks.sleepNs(state.hasBackgroundWork() ? 1 : raft.ticksUntilDue(), nowNs);
+        return Math.max(1, earlier(state.backgroundDelayNs(), dueNs(Math.min(tickDueNs, peers.sleepNs()))));
     }
 
-    private boolean isQuiet(long nowNs) {
-        if (traffic.takeActivity() || state.machine().appliedIndex() < raft.lastIndex() || state.hasBackgroundWork()) {
-            ticks.onActivity(nowNs);
-        }
-        return ticks.isQuiet(nowNs);
-    }
-
-    /** Passes a work count through, and notes that the node is not quiet if there was work. */
-    private int active(int workCount) {
-        if (workCount > 0) {
-            ticks.onActivity(time.nanoTime());
-        }
-        return workCount;
+    /** A delay of 0 stands for no deadline. */
+    private static long earlier(long delayNs, long otherNs) {
+        return delayNs > 0 ? Math.min(delayNs, otherNs) : otherNs;
     }
 
     private int ended(Phase phase, int workCount) {
@@ -216,20 +200,29 @@ public final class NodeAgent implements Agent {
         lastCycleNs = nowNs;
         state.updateSpacePolicy();
         state.pollDiskReads(nowNs, time.activeNs());
-        int workCount = tick(ticks.takeSkipped(nowNs), nowNs) + traffic.doWork(nowNs) + active(pipeline.poll(nowNs));
-        if (peers.hasArrivals()) { // noticed while polling clients
-            workCount += traffic.doWork(nowNs);
-        }
-        return workCount + advanceDurableIndex(nowNs);
+        return tick(nowNs) + traffic.doWork(nowNs) + pipeline.poll(nowNs) + advanceDurableIndex(nowNs);
     }
 
     private int replicate(long nowNs) {
         continuation.doWork(nowNs);
         int workCount = handshake.doWork(nowNs);
         reportHealth(nowNs);
-        workCount += tickIfDue(nowNs);
         views.publishState();
-        return workCount + active(pipeline.dispatch(nowNs)) + drainLog() + applier.fetchAhead();
+        workCount += pipeline.dispatch(nowNs) + drainLog();
+        if (hasSentHeartbeat) {
+            hasSentHeartbeat = false;
+            corruptionCheck.onHeartbeat(nowNs);
+        }
+        sendFirst();
+        return workCount + applier.fetchAhead();
+    }
+
+    /** No message waits for applies or reads, except a bare commit index: the leader's own clients come first. */
+    private void sendFirst() {
+        if (hasUrgentOutput || !raft.isLeader()) {
+            hasUrgentOutput = false;
+            peers.flush();
+        }
     }
 
     /** The I/O threads learn of a term or a commit index before any peer does. */
@@ -245,11 +238,7 @@ public final class NodeAgent implements Agent {
 
     private int apply(boolean isBusy) {
         int workCount = applier.doWork();
-        workCount += pipeline.afterApply(isBusy || workCount > 0, time.nanoTime());
-        if (pipeline.nextOutputDelayNs() > 0) {
-            waker.sleepAtMost(pipeline.nextOutputDelayNs());
-        }
-        return workCount;
+        return workCount + pipeline.afterApply(isBusy || workCount > 0, time.nanoTime());
     }
 
     private int supervise(long nowNs) {
@@ -287,21 +276,12 @@ public final class NodeAgent implements Agent {
     private int maintain(boolean isBusy, long nowNs) {
         int workCount = checkpoints.doWork(nowNs);
         workCount += state.doBackgroundWork(isBusy || workCount > 0, nowNs);
-        workCount += backup.doBackgroundWork(nowNs);
-        if (state.backgroundDelayNs() > 0) {
-            waker.sleepAtMost(state.backgroundDelayNs());
-        }
-        return workCount;
+        return workCount + backup.doBackgroundWork(nowNs);
     }
 
-    private int tickIfDue(long nowNs) {
-        if (ticks.takeAppendsPaused(nowNs)) {
-            log.onAppendsPaused();
-        }
-        return tick(ticks.takeDue(nowNs), nowNs);
-    }
-
-    private int tick(int count, long nowNs) {
+    /** The ticks that have passed precede the messages that have arrived meanwhile. */
+    private int tick(long nowNs) {
+        int count = ticks.take(raft.ticksUntilDue(), nowNs);
         if (count == 0) {
             return 0;
         }
@@ -342,24 +322,17 @@ public final class NodeAgent implements Agent {
 
     private void pollAndTick() {
         long nowNs = time.advance();
+        tick(nowNs);
         traffic.pollControlMessages();
         advanceDurableIndex(nowNs);
         reportHealth(nowNs);
-        tickIfDue(nowNs);
         drainLog();
         peers.flush();
     }
 
-    /** Likewise between the copies of a long entry. Each may take many ticks, so a leader sends a heartbeat at once. */
+    /** Likewise between the copies of a long entry. */
     private void yieldBetweenLongSteps() {
-        long nowNs = time.source().nanoTime();
-        health.onLongEntry(nowNs);
-        if (raft.isLeader() && ticks.isWholeTickLate(nowNs)) {
-            log.onAppendsPaused();
-            for (int i = 1; i < NodeConfig.TICKS_PER_HEARTBEAT; i++) {
-                log.tick();
-            }
-        }
+        health.onLongEntry(time.source().nanoTime());
         pollAndTick();
     }
 
@@ -429,11 +402,10 @@ public final class NodeAgent implements Agent {
 
     /** Time until a cycle is due without a wake-up, at most {@code otherwise}. */
     public long dueNs(long otherwise) {
-        long delayNs = pipeline.nextOutputDelayNs();
-        return delayNs > 0 ? Math.min(delayNs, otherwise) : otherwise;
+        return earlier(pipeline.nextOutputDelayNs(), otherwise);
     }
 
-    /** How long the node may sleep after the last cycle, as far as Raft's ticks are concerned. */
+    /** How long the node may sleep after the last cycle. */
     public long sleepNs() {
         return sleepNs;
     }
@@ -489,22 +461,15 @@ public final class NodeAgent implements Agent {
         public void send(Message message) {
             if (message.type() == MessageType.HEARTBEAT) {
                 message.cannotCommit(diagnostics.cannotCommit());
-                ticks.onHeartbeatSent();
-            } else if (message.type() == MessageType.HEARTBEAT_REPLY) {
-                ticks.onHeartbeatAnswered(time.nanoTime());
-            } else {
-                ticks.onActivity(time.nanoTime());
+                hasSentHeartbeat = true;
             }
-            if (message.type() == MessageType.APPEND) {
-                ticks.onAppendSent(time.nanoTime());
-            }
+            hasUrgentOutput |= message.type() != MessageType.APPEND || message.entryCount() > 0;
             sender.send(message, time.nanoTime());
         }
 
         @Override
         public void onCommitted(long logIndex) {
             views.publishRaft();
-            ticks.onActivity(time.nanoTime());
             applier.onCommitted(logIndex);
         }
 

@@ -91,7 +91,6 @@ final class PeerTraffic implements PeerHandler {
     private long malformedCount;
     private long leaderCommit = Long.MAX_VALUE;
     private boolean isDuplicate;
-    private boolean hasBeenActive;
     private boolean areRepliesFirst;
 
     PeerTraffic(
@@ -134,7 +133,6 @@ final class PeerTraffic implements PeerHandler {
         int limit = receiver.isReceiving() ? SNAPSHOT_FRAMES_PER_CYCLE : FRAMES_PER_CYCLE;
         int workCount = defersAppends ? peers.pollUrgent(this, limit) : peers.poll(this, limit);
         int sentCount = sendWaiting(nowNs) + receiver.doWork(nowNs);
-        hasBeenActive |= sentCount > 0;
         return workCount + sentCount;
     }
 
@@ -149,13 +147,6 @@ final class PeerTraffic implements PeerHandler {
             areRepliesFirst = replicationCount > 0;
         }
         return replyCount + replicationCount;
-    }
-
-    /** Whether requests, entries or snapshots have moved since the last call. */
-    boolean takeActivity() {
-        boolean result = hasBeenActive;
-        hasBeenActive = false;
-        return result;
     }
 
     private boolean awaitsSegment() {
@@ -195,7 +186,6 @@ final class PeerTraffic implements PeerHandler {
         if (!mayReceive(from, templateId)) {
             return;
         }
-        hasBeenActive |= templateId != IntroductionDecoder.TEMPLATE_ID;
         switch (templateId) {
             case ForwardedRequestDecoder.TEMPLATE_ID ->
                 pipeline.onForwardedRequest(from, buffer, offset, length, nowNs);
@@ -241,7 +231,6 @@ final class PeerTraffic implements PeerHandler {
     }
 
     private void onMessage(Message message, long nowNs) {
-        hasBeenActive |= message.type() != MessageType.HEARTBEAT && message.type() != MessageType.HEARTBEAT_REPLY;
         handshake.onMessage(message);
         admit(message, nowNs);
     }

@@ -3,12 +3,16 @@ package io.stele.server.network;
 import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
+import java.util.concurrent.TimeUnit;
 
 /**
- * How the idle node thread sleeps until a client request or a peer packet arrives. It sleeps in its own event loop,
- * which has the peers' sockets. That loop has the clients' too, unless I/O threads serve them and wake the node.
+ * Where the idle node thread sleeps. If it serves any sockets itself, it sleeps in an event loop that has them all.
+ * Otherwise it parks, and the I/O threads and the peer thread wake it.
  */
 public final class NodeSleep {
+    /** The node names an earlier deadline in each duty cycle. */
+    private static final long SLEEP_NS_MAX = TimeUnit.HOURS.toNanos(1);
+
     private final NettyClientLink link;
     private final ParkingIdleStrategy idle;
 
@@ -17,27 +21,19 @@ public final class NodeSleep {
      *
      * @param ioThreads threads that serve clients; 0: the node's own does
      * @param yieldNs how long to stay awake without work
-     * @param sleepNsMax longest sleep without a wake-up
      */
-    public NodeSleep(ClientLinkContext context, int ioThreads, long yieldNs, long sleepNsMax, PeerSockets peers) {
+    public NodeSleep(ClientLinkContext context, int ioThreads, long yieldNs, PeerSockets peers) {
         context.localWakeup(this::wake);
         if (ioThreads > 0) {
             context.loopCount(ioThreads).wakeup(this::wake);
         }
-        idle = new ParkingIdleStrategy(
-                yieldNs, sleepNsMax, timeoutNs -> await(timeoutNs, peers), () -> link().wakeup());
-        link = new NettyClientLink(context.driven(true));
-        peers.watchWith((channel, onPacket) -> link.watch(channel, () -> {
-            onPacket.run();
-            idle.endSleep();
-        }));
-        peers.wakeWith(idle::endSleep);
-    }
-
-    private void await(long timeoutNs, PeerSockets peers) {
-        long beganNs = System.nanoTime();
-        link.await(timeoutNs);
-        peers.onWaited(System.nanoTime() - beganNs);
+        boolean servesSockets = ioThreads == 0 || !peers.hasPeerThread();
+        idle = servesSockets
+                ? new ParkingIdleStrategy(yieldNs, SLEEP_NS_MAX, ns -> link().await(ns), () -> link().wakeup())
+                : new ParkingIdleStrategy(yieldNs, SLEEP_NS_MAX);
+        link = new NettyClientLink(context.driven(servesSockets));
+        peers.watchWith(link::watch);
+        peers.wakeWith(idle::wake);
     }
 
     private void wake() {

@@ -1,12 +1,12 @@
 package io.stele.server.network;
 
 import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.HostDefaults;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.platform.LinuxMemory;
 import io.stele.server.platform.PeerBuffers;
-import io.stele.server.platform.SpareCores;
 import io.stele.transport.peer.AeronPeerLink;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -30,7 +30,7 @@ public final class PeerNetwork implements AutoCloseable {
 
     private final ServerConfig config;
     private final PeerDialer dialer;
-    private final PeerSockets sockets = new PeerSockets();
+    private final PeerSockets sockets = new PeerSockets(HostDefaults.hasSpareCores());
     private PeerBuffers buffers;
     private AeronPeerLink link;
 
@@ -81,7 +81,7 @@ public final class PeerNetwork implements AutoCloseable {
                 .listensAlone(cluster.existing())
                 .frameLengthMax(FRAME_LENGTH_MAX)
                 .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)
-                .spareCore(SpareCores.exist())
+                .spareCore(sockets.hasPeerThread())
                 .sockets(sockets)
                 .offload(new LinuxUdpOffload())
                 .info(LOG::info)

@@ -11,15 +11,13 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Longer than the test, so the test fails unless the sleep is interrupted. */
+/** The sleep is longer than the test, so the test fails unless the node is woken. */
 @Timeout(60)
 class NodeSleepTest {
-    private static final long LONG_NS = TimeUnit.HOURS.toNanos(1);
 
     private final InetSocketAddress anywhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
@@ -27,19 +25,18 @@ class NodeSleepTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void shouldWakeUpForAPeerPacket(int ioThreads) throws IOException {
-        PeerSockets sockets = new PeerSockets();
+        PeerSockets sockets = new PeerSockets(false);
         try (DatagramChannel early = DatagramChannel.open().bind(anywhere);
                 DatagramChannel late = DatagramChannel.open().bind(anywhere);
                 DatagramChannel peer = DatagramChannel.open()) {
             early.configureBlocking(false);
             late.configureBlocking(false);
-            Runnable earlyEnd = sockets.watch(early, () -> {});
-            NodeSleep sleep = new NodeSleep(context(), ioThreads, 0, LONG_NS, sockets);
+            Runnable earlyEnd = sockets.watch(early);
+            NodeSleep sleep = new NodeSleep(context(), ioThreads, 0, sockets);
             Runnable lateEnd;
             try (NettyClientLink link = sleep.link()) {
-                lateEnd = sockets.watch(late, () -> {});
+                lateEnd = sockets.watch(late);
                 for (DatagramChannel socket : List.of(early, late, early)) {
-                    sleep.idle().idle(); // from here on the node requests a wake-up
                     peer.send(ByteBuffer.allocate(1), socket.getLocalAddress());
                     sleep.idle().idle();
                 }

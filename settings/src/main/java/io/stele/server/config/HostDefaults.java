@@ -4,7 +4,7 @@ import io.stele.index.IndexContext;
 import io.stele.transport.platform.DirectMemory;
 
 /** The defaults that follow the host's cores and memory, or a container's limits. They are fixed at the start. */
-final class HostDefaults {
+public final class HostDefaults {
     /** With fewer, a hand-off between two threads costs more than it frees. */
     private static final int CORES_MIN = 4;
 
@@ -14,6 +14,11 @@ final class HostDefaults {
     private static final long HEAP_BYTES_PER_THREAD = 30L * 1024 * 1024;
 
     private HostDefaults() {}
+
+    /** Whether other threads should move the bytes, so that the node thread only orders and applies. */
+    public static boolean hasSpareCores() {
+        return Runtime.getRuntime().availableProcessors() >= CORES_MIN;
+    }
 
     static int ioThreads(ThreadingMode mode) {
         return ioThreads(

@@ -9,7 +9,6 @@ import io.stele.index.sim.HeapKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.agent.Wakeable;
 import io.stele.server.sim.SimHost;
 import io.stele.server.sim.SimThread;
 import io.stele.server.sim.Wiring;
@@ -715,22 +714,6 @@ public final class SimMember {
         @Override
         public void beforeAgents(Node node) {
             node.writerAgent().wakers(() -> wake(world.time.nanoTime()), SimMember.this::wakeWriterAgent);
-            if (world.options.sleepsUntilDue()) {
-                node.nodeAgent().waker(new UnreportedWakeUps());
-            }
-        }
-    }
-
-    /** The worst case for a quiet node: only messages and ticks make it run all its phases. */
-    private static final class UnreportedWakeUps implements Wakeable {
-        @Override
-        public void wake() {
-            // the scheduler runs the cycles
-        }
-
-        @Override
-        public boolean takeWakeUp() {
-            return false;
         }
     }
 }

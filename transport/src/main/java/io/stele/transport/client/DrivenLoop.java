@@ -3,15 +3,8 @@ package io.stele.transport.client;
 import io.netty.channel.ManualIoEventLoop;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs an event loop on the node thread. A node that was woken runs a few duty cycles and waits again. That wait
- * reports whatever has arrived meanwhile, so those cycles do not ask the kernel. A node that stays busy asks in each.
- */
+/** Runs an event loop on the node thread. */
 final class DrivenLoop {
-    static final int SKIPS_MAX = 8;
-
-    private static final long SKIP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
-
     /**
      * The time that is spent on tasks at once. Each new connection is a task, and a burst of them must not starve
      * existing connections or the thread's other work.
@@ -24,23 +17,12 @@ final class DrivenLoop {
     private boolean isWoken;
 
     private final Runnable wakeTask = this::onWake;
-    private int skipsLeft;
-    private long askedNs;
 
     DrivenLoop(ManualIoEventLoop loop) {
         this.loop = loop;
     }
 
     void poll() {
-        if (skipsLeft > 0) {
-            skipsLeft--;
-            long nowNs = System.nanoTime();
-            if (nowNs - askedNs < SKIP_NS_MAX) {
-                loop.runNonBlockingTasks(TASKS_NS_MAX);
-                return;
-            }
-            askedNs = nowNs;
-        }
         loop.runNow(TASKS_NS_MAX);
     }
 
@@ -48,8 +30,6 @@ final class DrivenLoop {
     void await(long timeoutNs) {
         if (!isWoken) {
             loop.run(timeoutNs, TASKS_NS_MAX);
-            skipsLeft = SKIPS_MAX;
-            askedNs = System.nanoTime();
         }
         isWoken = false;
     }

@@ -25,7 +25,7 @@ import org.agrona.collections.LongHashSet;
  *
  * <p>Each pair of members has one stream per {@link StreamKind} and direction. Every frame names its sender, so source
  * addresses and the order of joining do not matter. The media driver runs inside {@link #poll} and {@link #flush}, on
- * the polling thread, unless it spins on its own thread or {@link LinkLoad} has given it one.
+ * the polling thread, unless it has a {@link PeerThread}.
  *
  * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. The {@link
  * DatagramLayer} authenticates each datagram, Aeron's control frames included. From feature level 4 it encrypts them
@@ -38,18 +38,12 @@ public final class AeronPeerLink implements PeerLink {
     private static final String CLONE = "another process is this member";
 
     private static final long CARE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** How often the driver runs without arrivals: for its timers, and for a socket that was full. */
-    private static final long LOOK_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
-
-    /** For a socket whose watch could not be registered, and for a node that is too busy to run the watcher. */
-    private static final long READ_ALL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
-
     private static final long LAUNCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** How often the link checks that the driver's files still exist. */
     private static final long FILES_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A driver thread is woken after about this many polled bytes, to tell their senders that the window has moved. */
+    /** The driver runs after about this many polled bytes, to tell their senders that the window has moved. */
     private static final int UNREPORTED_BYTES_MAX = 64 * 1024;
 
     private record Peer(PeerRoute route, PeerKeys keys, KeyRenewal renewal, DatagramPeer arrivals) {}
@@ -70,7 +64,6 @@ public final class AeronPeerLink implements PeerLink {
     private final DatagramLayer datagrams;
     private final Consumer<InetSocketAddress> absences = this::onAbsent;
     private final BufferBacking backing;
-    private final LinkLoad load = new LinkLoad();
     private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
     private final List<Peer> inOrder = new ArrayList<>();
     private PeerDriver driver;
@@ -81,8 +74,6 @@ public final class AeronPeerLink implements PeerLink {
     private RuntimeException failure; // thrown by the handler during this poll
     private long nowNs;
     private long nextCareNs;
-    private long nextLookNs;
-    private long nextReadAllNs;
     private long nextLaunchNs;
     private long nextFilesCheckNs;
     private long unreportedBytes;
@@ -102,7 +93,6 @@ public final class AeronPeerLink implements PeerLink {
     private boolean wasLaunched;
     private boolean authenticatesDatagrams;
     private boolean encryptsDatagrams;
-    private boolean hasMoreWork; // the driver was stopped before it was idle
     private boolean hasUnflushed;
     private boolean isClosed;
 
@@ -119,9 +109,7 @@ public final class AeronPeerLink implements PeerLink {
         listeners = new PeerListeners(context.listen, incoming, backing::add, this::onError);
         listeners.advertise(context.advertise);
         nextCareNs = context.clock.nanoTime();
-        nextLookNs = nextCareNs;
         nextFilesCheckNs = nextCareNs;
-        nextReadAllNs = nextCareNs;
     }
 
     /** To be served on the https peer ports. */
@@ -296,8 +284,9 @@ public final class AeronPeerLink implements PeerLink {
         if (driver == null && (isClosed || !isWanted || nowNs - nextLaunchNs < 0 || !launchAgain())) {
             return 0;
         }
-        load.onCycle();
-        int workCount = driver.hasThread() ? driver.pollClient() : driveIfDue(last);
+        flush();
+        int workCount = driver.poll();
+        driver.runner().awaitsCapacity(isAnyStreamFull()); // before this cycle tries those streams again
         handler = newHandler;
         int fragmentCount = listeners.poll(last, limit);
         workCount += fragmentCount;
@@ -315,47 +304,26 @@ public final class AeronPeerLink implements PeerLink {
             hasUnflushed |= pieces > 0;
             workCount += pieces;
         }
-        if (driver.hasThread()) {
-            unreportedBytes += (long) fragmentCount * context.pathMtu;
-            hasUnflushed |= unreportedBytes >= UNREPORTED_BYTES_MAX;
-            flush();
-        }
+        unreportedBytes += (long) fragmentCount * context.pathMtu;
+        hasUnflushed |= unreportedBytes >= UNREPORTED_BYTES_MAX;
         maintain();
         return workCount;
     }
 
-    private int driveIfDue(StreamKind last) {
-        // Arrivals are not reported during the long work in which only URGENT frames are polled.
-        if (!datagrams.reads().isWatched() || last == StreamKind.URGENT) {
-            return drive(SocketReads.Scope.ALL);
+    private boolean isAnyStreamFull() {
+        for (int i = 0; i < inOrder.size(); i++) {
+            if (inOrder.get(i).route.stream(StreamKind.BULK).isBackPressured()) {
+                return true;
+            }
         }
-        if (context.sockets.takeHasJustSlept() && hasArrivals()) {
-            return drive(SocketReads.Scope.NOTIFIED_ONCE);
-        }
-        if (nowNs - nextReadAllNs >= 0) {
-            return drive(datagrams.reads().takePeriodicScope(context.sockets.takeHasWaited()));
-        }
-        return hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0 ? drive(SocketReads.Scope.NOTIFIED) : 0;
-    }
-
-    private int drive(SocketReads.Scope scope) {
-        hasUnflushed = false;
-        nextLookNs = nowNs + LOOK_INTERVAL_NS;
-        if (scope == SocketReads.Scope.ALL || scope == SocketReads.Scope.UNWATCHED) {
-            nextReadAllNs = nowNs + READ_ALL_INTERVAL_NS;
-        }
-        int workCount = driver.drive(scope);
-        hasMoreWork = workCount >= PeerDriver.ROUNDS_MAX;
-        return workCount;
+        return false;
     }
 
     @Override
-    public boolean hasArrivals() {
-        return !hasDriverThread() && (hasMoreWork || datagrams.reads().hasArrivals());
-    }
-
-    boolean hasDriverThread() {
-        return driver != null && driver.hasThread();
+    public long sleepNs() {
+        return driver == null
+                ? LAUNCH_INTERVAL_NS
+                : Math.min(CARE_INTERVAL_NS, driver.runner().sleepNs());
     }
 
     private void onAbsent(InetSocketAddress address) {
@@ -399,7 +367,6 @@ public final class AeronPeerLink implements PeerLink {
             return; // after a handler's failure, frames are dropped as the network might
         }
         speaking = (Image) header.context();
-        load.add(length);
         try {
             authenticator.onPiece(buffer, offset, length, nowNs, handler);
         } catch (AeronException e) {
@@ -493,11 +460,6 @@ public final class AeronPeerLink implements PeerLink {
         }
         listeners.onTick(nowNs);
         backing.onTick(inOrder.size());
-        if (load.onTick() && context.hasSpareCore) {
-            driver.startThread(context.sockets::wake);
-        } else {
-            driver.endThread();
-        }
     }
 
     /** Restarts the driver if it needs that; returns whether there is one. */
@@ -565,7 +527,6 @@ public final class AeronPeerLink implements PeerLink {
                 : peer.route.stream(streamKind).send(buffer, offset, length);
         if (result == SendResult.QUEUED) {
             counters.onSent(length);
-            load.add(length);
             hasUnflushed = true;
         } else if (result == SendResult.BACK_PRESSURED) {
             counters.onBackPressured();
@@ -587,16 +548,9 @@ public final class AeronPeerLink implements PeerLink {
             for (int i = 0; i < inOrder.size(); i++) {
                 inOrder.get(i).route.resume();
             }
-            if (driver.hasThread()) {
-                hasUnflushed = false;
-                unreportedBytes = 0;
-                driver.wakeThread();
-            } else if (datagrams.reads().isWatched()) {
-                hasUnflushed = false;
-                hasMoreWork |= driver.drive(SocketReads.Scope.NONE) >= PeerDriver.ROUNDS_MAX;
-            } else {
-                drive(SocketReads.Scope.ALL);
-            }
+            hasUnflushed = false;
+            unreportedBytes = 0;
+            driver.runner().flush();
         }
     }
 

@@ -4,13 +4,14 @@ import io.aeron.protocol.StatusMessageFlyweight;
 import io.stele.transport.platform.UdpOffload;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayUtil;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
@@ -21,22 +22,29 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 final class DatagramLayer {
     private static final int ABSENCES_MAX = 64; // a report that is dropped will recur
 
+    /** Aeron does not tell when its timers are due. The shortest that matters is a bundle's wait. */
+    private static final long SLEEP_NS_MAX = DatagramBundle.WAIT_NS_MAX;
+
+    /** A full socket is tried again after this time. */
+    private static final long FULL_SOCKET_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** Bounds how long the polling thread's other work waits. */
+    private static final int CYCLES_PER_RUN_MAX = 64;
+
     private final PeerLinkContext context;
     private final PeerCounters counters;
     private final RefusalLog refusalLog;
     private final PeerSessions sessions;
     private final Runnable onSetup;
     private final DatagramFilter filter;
-    private final SocketReads reads = new SocketReads();
     private final List<PeerSendEndpoint> senders = new ArrayList<>();
     private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
             new ManyToOneConcurrentArrayQueue<>(ABSENCES_MAX);
     private volatile DatagramPeer[] peers = {};
-    private final List<Watch> watches = new ArrayList<>();
-
-    /** Null while the context's watcher has the sockets. */
-    private DriverThread thread;
-
+    private DriverSockets sockets;
+    private long dueNs;
+    private long cycleNs;
+    private boolean hasNews;
     private boolean hasReceived;
     private boolean hasLoggedFallback;
 
@@ -90,33 +98,19 @@ final class DatagramLayer {
         return filter;
     }
 
-    SocketReads reads() {
-        return reads;
-    }
-
     UdpOffload offload() {
         return context.offload;
     }
 
-    /** Watches a socket for arrivals. Returns a task that must run before the socket is closed. */
-    Runnable watch(DatagramChannel socket, SocketReads.Socket state) {
-        Watch watch = new Watch(socket, state);
-        watch.begin();
-        watches.add(watch);
-        return () -> {
-            if (watches.remove(watch)) { // closing the driver closes every endpoint a second time
-                watch.end.run();
-            }
-        };
+    /** The sockets of the current driver. */
+    DriverSockets sockets() {
+        return sockets;
     }
 
-    /** Moves the sockets to a thread that is about to start, or with null back from one that has ended. */
-    void watchOn(DriverThread newThread) {
-        thread = newThread;
-        for (Watch watch : watches) {
-            watch.end.run();
-            watch.begin();
-        }
+    /** Precedes the launch of each driver. */
+    void sockets(DriverSockets value) {
+        sockets = value;
+        dueNs = System.nanoTime();
     }
 
     void add(PeerSendEndpoint sender) {
@@ -143,14 +137,52 @@ final class DatagramLayer {
         }
     }
 
-    /** Follows each duty cycle of the driver. Returns whether another one should follow at once. */
-    boolean afterCycle() {
-        boolean hasMoreWork = hasReceived; // the driver does not count the packets that it was handed as work
+    /** Runs the driver until it is idle, or for a bounded time. */
+    void run(AgentInvoker driver) {
+        int cycles = 1;
+        while (runCycle(driver) && cycles < CYCLES_PER_RUN_MAX) {
+            cycles++;
+        }
+    }
+
+    /** Runs one duty cycle of the driver. Returns whether another one is due at once. */
+    boolean runCycle(AgentInvoker driver) {
+        cycleNs = System.nanoTime();
+        dueNs = cycleNs + SLEEP_NS_MAX;
+        boolean isBusy = driver.invoke() > 0 || hasReceived; // Aeron does not count the packets that it was handed
         hasReceived = false;
         for (int i = 0; i < senders.size(); i++) {
-            hasMoreWork |= !senders.get(i).drain();
+            isBusy |= !senders.get(i).drain();
         }
-        return hasMoreWork;
+        if (isBusy) {
+            runWithin(0);
+        }
+        return isBusy;
+    }
+
+    /** Sets a deadline for the next duty cycle. Each cycle starts without one, so a waiting part repeats it. */
+    void runWithin(long delayNs) {
+        dueNs = cycleNs + Math.min(dueNs - cycleNs, delayNs);
+    }
+
+    /** The time until the driver's earliest deadline. */
+    long sleepNs() {
+        return dueNs - System.nanoTime();
+    }
+
+    void onSocketFull() {
+        runWithin(FULL_SOCKET_RETRY_NS);
+    }
+
+    /** The polling thread has something to take: a frame, or a report of a closed port. */
+    void onNews() {
+        hasNews = true;
+    }
+
+    boolean takeHasNews() {
+        boolean result = hasNews;
+        hasNews = false;
+        return result;
     }
 
     void onReceived() {
@@ -182,30 +214,10 @@ final class DatagramLayer {
     /** A host has reported that no process listens at the address. */
     void onAbsent(InetSocketAddress address) {
         absences.offer(address);
-        if (thread != null) {
-            context.sockets.wake();
-        }
+        onNews();
     }
 
     int drainAbsences(Consumer<InetSocketAddress> consumer) {
         return absences.drain(consumer);
-    }
-
-    private final class Watch {
-        private final DatagramChannel socket;
-        private final SocketReads.Socket state;
-        private Runnable end;
-
-        Watch(DatagramChannel socket, SocketReads.Socket state) {
-            this.socket = socket;
-            this.state = state;
-        }
-
-        void begin() {
-            state.onWatchBegun();
-            end = thread == null
-                    ? context.sockets.watch(socket, state::onArrival)
-                    : thread.watch(socket, state::onReadable);
-        }
     }
 }

@@ -24,11 +24,6 @@ final class NoPeers implements PeerLink {
     }
 
     @Override
-    public boolean hasArrivals() {
-        return false;
-    }
-
-    @Override
     public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         return SendResult.CLOSED;
     }

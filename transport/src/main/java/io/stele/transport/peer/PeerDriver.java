@@ -31,11 +31,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
@@ -70,32 +68,25 @@ final class PeerDriver implements AutoCloseable {
     /** Space for the driver's own files, which it maps and writes without checking for free space. */
     private static final long FREE_BYTES_MIN = 16L * 1024 * 1024;
 
-    /** The most duty cycles of the driver in one run. */
-    static final int ROUNDS_MAX = 64;
-
     private final Path directory;
-    private final DatagramLayer layer;
     private final MediaDriver driver;
+    private final DriverSockets sockets;
+    private final DriverRunner runner;
     private final Aeron aeron;
-    private final AgentInvoker driverInvoker;
-    private final AgentInvoker clientInvoker;
 
-    /** Null while the polling thread runs the driver, or the driver spins. */
-    private DriverThread thread;
-
-    private PeerDriver(Path directory, DatagramLayer layer, MediaDriver driver, Aeron.Context clientContext) {
+    private PeerDriver(
+            Path directory,
+            MediaDriver driver,
+            DriverSockets sockets,
+            DriverRunner runner,
+            Aeron.Context clientContext) {
         this.directory = directory;
-        this.layer = layer;
         this.driver = driver;
-
-        driverInvoker = driver.sharedAgentInvoker();
-        if (driverInvoker != null) {
-            AgentInvoker commands = new AgentInvoker(clientContext.errorHandler(), null, new CommandAgent());
-            commands.start();
-            clientContext.driverAgentInvoker(commands);
-        }
-        aeron = Aeron.connect(clientContext);
-        clientInvoker = aeron.conductorAgentInvoker();
+        this.sockets = sockets;
+        this.runner = runner;
+        AgentInvoker commands = new AgentInvoker(clientContext.errorHandler(), null, new CommandAgent(runner));
+        commands.start();
+        aeron = Aeron.connect(clientContext.driverAgentInvoker(commands));
     }
 
     static PeerDriver launch(
@@ -117,11 +108,13 @@ final class PeerDriver implements AutoCloseable {
         PrivateFiles.createDirectory(context.directory); // fails if another user has created it meanwhile
         Map<Integer, DatagramChannel> wildcards = new HashMap<>();
         EpochClock clock = steadyClock();
+        DriverSockets sockets = new DriverSockets(context.hasPeerThread() ? channel -> () -> {} : context.sockets);
+        layer.sockets(sockets);
         MediaDriver driver = null;
+        DriverRunner runner = null;
         try {
             driver = MediaDriver.launch(driverContext(context, errorHandler)
                     .epochClock(clock)
-                    .sharedIdleStrategy(new Spinning(layer))
                     .receiveChannelEndpointSupplier((channel, dispatcher, status, own) ->
                             new PeerReceiveEndpoint(channel, dispatcher, status, own, wildcards, layer))
                     .sendChannelEndpointSupplier(
@@ -135,9 +128,12 @@ final class PeerDriver implements AutoCloseable {
                     .driverTimeoutMs(TIMEOUT_MS) // the driver's heartbeat looks stale right after a process pause
                     .useConductorAgentInvoker(true);
 
-            return new PeerDriver(context.directory, layer, driver, clientContext);
-        } catch (RuntimeException e) {
-            CloseHelper.close(driver);
+            runner = context.hasPeerThread()
+                    ? PeerThread.start(driver.sharedAgentInvoker(), layer, sockets, context)
+                    : new DriverRunner.Inline(driver.sharedAgentInvoker(), layer, sockets);
+            return new PeerDriver(context.directory, driver, sockets, runner, clientContext);
+        } catch (Exception | OutOfMemoryError e) { // the host may refuse the thread
+            CloseHelper.closeAll(runner, driver, sockets);
             delete(context.directory);
             throw e;
         }
@@ -186,7 +182,7 @@ final class PeerDriver implements AutoCloseable {
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
-                .threadingMode(context.dedicated ? ThreadingMode.SHARED : ThreadingMode.INVOKER)
+                .threadingMode(ThreadingMode.INVOKER)
                 .asyncExecutorEnabled(false)
                 .errorHandler(errorHandler)
                 .streamSessionLimit(SESSIONS_MAX)
@@ -256,78 +252,14 @@ final class PeerDriver implements AutoCloseable {
         return aeron;
     }
 
-    boolean hasThread() {
-        return thread != null;
+    DriverRunner runner() {
+        return runner;
     }
 
-    /** Hands the driver to a {@link DriverThread}. If the host refuses one, the polling thread keeps the driver. */
-    void startThread(Runnable wakePoller) {
-        if (thread != null || driverInvoker == null) {
-            return;
-        }
-        try {
-            thread = new DriverThread(this::runCycle, wakePoller);
-            layer.watchOn(thread);
-            thread.start();
-        } catch (IOException | OutOfMemoryError e) {
-            endThread();
-            driver.context().errorHandler().onError(e);
-        }
-    }
-
-    /** Takes the driver back, and throws what it has thrown on the other thread. */
-    void endThread() {
-        DriverThread ending = thread;
-        if (ending != null) {
-            thread = null;
-            CloseHelper.close(ending);
-            layer.watchOn(null);
-            if (ending.failure() != null) {
-                LangUtil.rethrowUnchecked(ending.failure());
-            }
-        }
-    }
-
-    private boolean runCycle() {
-        layer.reads().beginRun(SocketReads.Scope.NOTIFIED);
-        try {
-            boolean isBusy = driverInvoker.invoke() > 0;
-            return layer.afterCycle() || isBusy;
-        } finally {
-            layer.reads().endRun();
-        }
-    }
-
-    /** Frames were offered, or so many were taken that a window may have opened. */
-    void wakeThread() {
-        thread.wake();
-    }
-
-    /** Stands in for {@link #drive} while the driver has a thread. */
-    int pollClient() {
-        if (thread.failure() != null) {
-            endThread();
-        }
-        return clientInvoker.invoke();
-    }
-
-    /** Moves packets and returns the work count. {@link #ROUNDS_MAX} or more means that work may remain. */
-    int drive(SocketReads.Scope scope) {
-        layer.reads().beginRun(driverInvoker == null ? null : scope);
-        try {
-            int workCount = clientInvoker.invoke();
-            for (int round = 0; driverInvoker != null && round < ROUNDS_MAX; round++) {
-                // A run that only sends leaves the driver's bookkeeping to the next run that reads.
-                boolean isBusy = driverInvoker.invoke() > 0 && scope != SocketReads.Scope.NONE;
-                if (!layer.afterCycle() && !isBusy) {
-                    break;
-                }
-                workCount++;
-            }
-            return workCount;
-        } finally {
-            layer.reads().endRun();
-        }
+    /** Precedes each poll of the streams, and returns the work count of Aeron's client. */
+    int poll() {
+        runner.poll();
+        return aeron.conductorAgentInvoker().invoke();
     }
 
     /**
@@ -345,38 +277,20 @@ final class PeerDriver implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.closeAll(this::endThread, aeron, driver, () -> delete(directory));
+        CloseHelper.closeAll(runner, aeron, driver, sockets, () -> delete(directory));
     }
 
     /** Aeron's client runs this while it waits for the answer to a command, which is rare. */
-    private final class CommandAgent implements Agent {
+    private record CommandAgent(DriverRunner runner) implements Agent {
         @Override
         public int doWork() {
-            endThread();
-            return driverInvoker.invoke();
+            runner.runCommand();
+            return 1;
         }
 
         @Override
         public String roleName() {
             return "peer-commands";
         }
-    }
-
-    /** For a driver with a thread of its own, which calls this after each duty cycle. */
-    private record Spinning(DatagramLayer layer) implements IdleStrategy {
-        @Override
-        public void idle(int workCount) {
-            if (!layer.afterCycle() && workCount == 0) {
-                idle();
-            }
-        }
-
-        @Override
-        public void idle() {
-            Thread.onSpinWait();
-        }
-
-        @Override
-        public void reset() {}
     }
 }

@@ -55,8 +55,10 @@ public interface PeerLink extends AutoCloseable {
     /** Like {@link #poll}, but delivers only URGENT frames. BULK frames stay queued. */
     int pollUrgent(PeerHandler handler, int limit);
 
-    /** A hint that packets have arrived since the last poll, so that polling again at once is worthwhile. */
-    boolean hasArrivals();
+    /** How long the node may sleep before the next poll, unless a packet wakes it. */
+    default long sleepNs() {
+        return Long.MAX_VALUE;
+    }
 
     /**
      * Sends a frame without blocking. Returns a {@link io.stele.transport.SendResult}: {@code QUEUED},
@@ -70,7 +72,7 @@ public interface PeerLink extends AutoCloseable {
         return false;
     }
 
-    /** Transmits the frames sent since the last flush. Called once per duty cycle. */
+    /** Transmits the frames sent since the last flush. */
     void flush();
 
     /** Whether the streams to the member are connected. It stays true for a short time after the member has gone. */

@@ -45,7 +45,7 @@ public final class PeerLinkContext {
     Consumer<String> log = line -> {};
     Consumer<String> info = line -> {};
     UdpOffload offload = UdpOffload.NONE;
-    SocketWatcher sockets = (channel, onPacket) -> () -> {};
+    SocketWatcher sockets = channel -> () -> {};
 
     public PeerLinkContext identity(PeerIdentity value) {
         identity = value;
@@ -118,19 +118,23 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Whether the network has a thread of its own, which spins; else the polling thread drives it. */
+    /** Whether there is a peer thread that spins, whatever {@link #spareCore} says. */
     public PeerLinkContext dedicated(boolean value) {
         dedicated = value;
         return this;
     }
 
-    /** Whether another thread moves and encrypts the datagrams under load. {@link #dedicated} takes precedence. */
+    /** Whether a peer thread moves and encrypts the datagrams; else the polling thread does. */
     public PeerLinkContext spareCore(boolean value) {
         hasSpareCore = value;
         return this;
     }
 
-    /** Receives every socket, so that a thread can sleep until a packet arrives. */
+    boolean hasPeerThread() {
+        return dedicated || hasSpareCore;
+    }
+
+    /** Lets the polling thread sleep until a packet arrives. */
     public PeerLinkContext sockets(SocketWatcher value) {
         sockets = value;
         return this;

@@ -44,7 +44,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
 
     private final Map<Integer, DatagramChannel> wildcards;
     private final DatagramLayer layer;
-    private final SocketReads.Socket reads;
+    private final DriverSockets.Socket reads = new DriverSockets.Socket();
     private final ByteBuffer received = BufferUtil.allocateDirectAligned(READ_LENGTH_MAX, BitUtil.CACHE_LINE_LENGTH);
     private final UnsafeBuffer receivedView = new UnsafeBuffer(received);
     private final ByteBuffer authenticatedReply = ByteBuffer.allocateDirect(REPLY_LENGTH_MAX);
@@ -52,7 +52,6 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
     private final DatagramFilter.Sink sink = this::onPacket;
-    private Runnable closing = () -> {};
 
     /** @param wildcards the driver's wildcard sockets by port */
     PeerReceiveEndpoint(
@@ -65,7 +64,6 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         super(channel, dispatcher, statusIndicator, context);
         this.wildcards = wildcards;
         this.layer = layer;
-        reads = layer.reads().newSocket();
     }
 
     @Override
@@ -91,7 +89,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         sendDatagramChannel = socket;
         receiveDatagramChannel = socket;
         layer.offload().coalesce(socket); // if it is refused, each read returns one datagram
-        closing = layer.watch(socket, reads);
+        layer.sockets().add(socket, reads);
     }
 
     /** The port is shared only for the moment of binding, so other processes still find it taken. */
@@ -138,6 +136,9 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         } else {
             data.wrap(packet);
             onDataPacket(data, packet, length, source, 0);
+            if (!DataHeaderFlyweight.isHeartbeat(packet, length)) {
+                layer.onNews();
+            }
         }
     }
 
@@ -168,7 +169,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
 
     @Override
     public void close() {
-        closing.run();
+        reads.end();
         super.close();
     }
 }

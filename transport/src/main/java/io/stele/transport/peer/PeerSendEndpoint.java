@@ -49,7 +49,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private final DatagramWriter writer;
     private final DatagramBundle bundle;
     private final UnsafeBuffer packet = new UnsafeBuffer(0, 0);
-    private final SocketReads.Socket reads;
+    private final DriverSockets.Socket reads = new DriverSockets.Socket();
     private final NanoClock clock;
     private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
     private final List<NetworkPublication> publications = new ArrayList<>();
@@ -58,7 +58,6 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private DriverConductorProxy conductor;
 
     private boolean hasSent;
-    private Runnable closing = () -> {};
 
     /** The boot ID of the process that last replied; 0 if the reply had no tag. */
     private long replierBootId;
@@ -70,7 +69,6 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         super(channel, statusIndicator, context);
         this.layer = layer;
         peer = layer.peer(Long.parseLong(channel.channelUri().get(CommonContext.ALIAS_PARAM_NAME)));
-        reads = layer.reads().newSocket();
         clock = context.senderCachedNanoClock();
         repliedNs = clock.nanoTime() - SILENCE_NS;
         int mtu = (int) SystemUtil.parseSize("mtu", channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME));
@@ -81,7 +79,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     @Override
     public void openChannel() {
         super.openChannel();
-        closing = layer.watch(sendDatagramChannel, reads);
+        layer.sockets().add(sendDatagramChannel, reads);
         layer.add(this);
     }
 
@@ -114,7 +112,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     public void close() {
         layer.remove(this);
         writer.close();
-        closing.run();
+        reads.end();
         super.close();
     }
 
@@ -285,7 +283,14 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private final class Socket implements DatagramWriter.Socket {
         @Override
         public boolean write(ByteBuffer bytes) throws IOException {
-            return sendDatagramChannel.isConnected() && sendDatagramChannel.write(bytes) > 0;
+            if (!sendDatagramChannel.isConnected()) {
+                return false;
+            }
+            if (sendDatagramChannel.write(bytes) == 0) {
+                layer.onSocketFull();
+                return false;
+            }
+            return true;
         }
 
         @Override

@@ -61,9 +61,7 @@ final class DrivenLoopTest {
                 for (int i = 0; i < 20 && reports.get() == 0; i++) {
                     driven.await(TimeUnit.SECONDS.toNanos(1));
                 }
-                for (int i = 0; i <= DrivenLoop.SKIPS_MAX; i++) {
-                    driven.poll();
-                }
+                driven.poll();
                 assertTrue(reports.get() > 1, "watch " + watch);
                 end.run();
             }

@@ -220,7 +220,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         List<DatagramChannel> watched = new ArrayList<>();
         PeerAddress address = freeAddress();
         PeerLinkContext context = context(new PeerIdentity(CLUSTER, 1, 11), address)
-                .sockets((socket, onPacket) -> {
+                .sockets(socket -> {
                     watched.add(socket);
                     return () -> assertTrue(socket.isOpen() && watched.remove(socket), "closed before its watch");
                 });

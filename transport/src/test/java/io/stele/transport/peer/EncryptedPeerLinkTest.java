@@ -280,7 +280,7 @@ class EncryptedPeerLinkTest {
     }
 
     @Test
-    void shouldLoseNoFrameAndRepeatNoNonceWhileTheDriverChangesThreads() throws IOException {
+    void shouldLoseNoFrameAndRepeatNoNonceOnThePeerThread() throws IOException {
         encryptsDatagrams = true;
         hasSpareCore = true;
         Member one = new Member(1, trusted("one"), freePort());
@@ -290,15 +290,13 @@ class EncryptedPeerLinkTest {
         Random random = new Random(5);
         two.tap.lose(() -> random.nextInt(300) == 0);
 
-        loadUntilBothHaveThreads(one, two);
+        load(one, two);
         skippedNs.addAndGet(SessionKeys.REKEY_AGE_NS);
         deliverBurst(one, two);
-        one.link.addPeer(3, new PeerAddress(HOST, freePort())); // a command takes the driver back
-        assertFalse(one.link.hasDriverThread());
-        loadUntilBothHaveThreads(two, one);
-        until(() -> !one.link.hasDriverThread() && !two.link.hasDriverThread());
+        one.link.addPeer(3, new PeerAddress(HOST, freePort())); // a command runs the driver on this thread
+        load(two, one);
         deliver(one, two, "secret");
-        loadUntilBothHaveThreads(one, two); // and close them in that state
+        load(one, two);
 
         List<ByteBuffer> nonces = two.tap.relayed().stream()
                 .filter(bytes ->
@@ -312,8 +310,8 @@ class EncryptedPeerLinkTest {
         assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret"));
     }
 
-    private void loadUntilBothHaveThreads(Member from, Member to) throws IOException {
-        while (!from.link.hasDriverThread() || !to.link.hasDriverThread()) {
+    private void load(Member from, Member to) throws IOException {
+        for (int i = 0; i < 3; i++) {
             deliver(from, to, "secret".repeat(50_000));
         }
     }

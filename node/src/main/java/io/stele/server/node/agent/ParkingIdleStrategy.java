@@ -13,8 +13,8 @@ import org.agrona.concurrent.SystemNanoClock;
  * <p>Yielding saves a wake-up only if work comes within the yield time, and otherwise burns that time. So the agent
  * yields only while its recent waits were that short on average. A lightly loaded or idle agent sleeps at once.
  *
- * <p>No wake-up is lost: before sleeping, one more duty cycle runs with {@link #asleep} raised, so a producer either is
- * seen by that cycle or sees the flag and wakes. Waking an agent that is awake costs a fence and a read.
+ * <p>No wake-up is lost: a producer sets {@link #wasWoken} before it reads {@link #asleep}, the agent does the reverse,
+ * and it clears the first flag only before a duty cycle. Waking an agent that is awake costs no system call.
  */
 @SuppressWarnings("ThreadPriorityCheck") // yielding is what a waiting agent is meant to do
 public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
@@ -73,34 +73,38 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
 
     @Override
     public void idle(int workCount) {
-        if (workCount == 0) {
-            idle();
-            return;
+        if (workCount > 0) {
+            reset();
+        } else if (nextSleepNs > 0) {
+            await();
         }
-        boolean hasWaited = idle;
-        reset();
-        if (hasWaited && averageWaitNs >= yieldNs) {
-            asleep = true; // under light load the next cycle usually finds nothing, and can be the last one
+        nextSleepNs = sleepNsMax;
+        if (wasWoken) {
+            wasWoken = false;
         }
     }
 
     @Override
     public void idle() {
+        idle(0);
+    }
+
+    private void await() {
         long nowNs = clock.nanoTime();
         if (!idle) {
             idle = true;
             idleSinceNs = nowNs;
             thread = Thread.currentThread();
         }
-        if (asleep) {
-            sleep.accept(nextSleepNs);
-            nextSleepNs = sleepNsMax;
-            asleep = false; // the wait continues until a cycle finds work
-        } else if (nowNs - idleSinceNs < yieldNs && averageWaitNs < yieldNs) {
+        if (nowNs - idleSinceNs < yieldNs && averageWaitNs < yieldNs) {
             Thread.yield();
-        } else {
-            asleep = true;
+            return;
         }
+        asleep = true;
+        if (!wasWoken) {
+            sleep.accept(nextSleepNs);
+        }
+        asleep = false; // the wait continues until a cycle finds work
     }
 
     @Override
@@ -111,9 +115,6 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
             long countedNs = waitNs / WAIT_CAP < yieldNs ? waitNs : WAIT_CAP * yieldNs;
             averageWaitNs += (countedNs - averageWaitNs) / AVERAGE_WEIGHT;
         }
-        if (asleep) {
-            asleep = false;
-        }
     }
 
     @Override
@@ -122,28 +123,14 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
     }
 
     @Override
-    public boolean takeWakeUp() {
-        boolean result = wasWoken;
-        if (result) {
-            wasWoken = false;
-        }
-        return result;
-    }
-
-    @Override
     public void wake() {
         // Queues publish with a release store, which a processor may still hold back while it reads the flags.
         VarHandle.fullFence();
         if (!wasWoken) {
             wasWoken = true;
-        }
-        endSleep();
-    }
-
-    /** Wakes the agent for input that it polls in every duty cycle, so {@link #takeWakeUp} does not report it. */
-    public void endSleep() {
-        if (asleep) {
-            wakeUp.run();
+            if (asleep) {
+                wakeUp.run();
+            }
         }
     }
 }

@@ -8,11 +8,6 @@ public interface Wakeable {
 
     void wake();
 
-    /** Called by the agent itself: whether {@link #wake} may have been called since it last asked. */
-    default boolean takeWakeUp() {
-        return true;
-    }
-
-    /** Called by the agent itself to limit the duration of its next sleep. */
+    /** Called by the agent itself to limit the sleep that may follow the current duty cycle. */
     default void sleepAtMost(long ns) {}
 }

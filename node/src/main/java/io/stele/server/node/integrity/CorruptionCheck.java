@@ -37,9 +37,7 @@ import org.slf4j.LoggerFactory;
  * A lagging member responds once it has applied the entry, and not at all if a snapshot took it past that entry. An
  * idle cluster whose members have agreed is not checked.
  *
- * <p>Under a steady load the check needs no datagrams of its own. A request leaves with a new commit index, and a
- * response that agrees leaves with the next acknowledgement. Neither waits for longer than a heartbeat interval, and
- * nothing waits once a digest differs.
+ * <p>A request leaves with a heartbeat, and so its response usually leaves with the heartbeat's.
  */
 public final class CorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
@@ -61,7 +59,6 @@ public final class CorruptionCheck {
     private final DigestHistory digests;
     private final Peers peers;
     private final long intervalNs;
-    private final DigestPace pace;
     private DigestRound round = new DigestRound();
     /** The last round in which members differed and no majority agreed; null once that is over. */
     private DigestRound dispute;
@@ -83,15 +80,8 @@ public final class CorruptionCheck {
     private long requestedIndex = NEVER;
     private long requestedTerm;
     private long requestedBy;
-    private long requestedLow;
-    private long requestedHigh;
-    private long requestedNs;
 
-    /** A response may wait while this is the durable index. */
-    private long heldAtDurableIndex = NEVER;
-
-    private boolean isRequestNew;
-
+    /** @param intervalNs the least time between two rounds, since reads cause many more heartbeats */
     public CorruptionCheck(
             RaftStatus raft,
             StateView state,
@@ -107,7 +97,6 @@ public final class CorruptionCheck {
         this.peers = peers;
         this.intervalNs = intervalNs;
         beganNs = nowNs;
-        pace = new DigestPace(intervalNs, nowNs);
     }
 
     public int doWork(long nowNs) {
@@ -116,9 +105,7 @@ public final class CorruptionCheck {
             round.close();
             return 0;
         }
-        requestedNs = isRequestNew ? nowNs : requestedNs;
-        isRequestNew = false;
-        return raft.isLeader() ? ask(nowNs) : answer(nowNs);
+        return raft.isLeader() ? ask(nowNs) : answer();
     }
 
     /** A restarted member's state has to be checked again. */
@@ -129,7 +116,6 @@ public final class CorruptionCheck {
     // The leader
 
     private int ask(long nowNs) {
-        pace.onCycle(state.machine().appliedIndex(), round.logIndex(), nowNs);
         Membership membership = raft.membership();
         if (!membership.contains(raft.memberId())) {
             round.close(); // removed, but leading until the transfer ends
@@ -141,21 +127,25 @@ public final class CorruptionCheck {
         if (round.isOpen()) {
             return resume(nowNs);
         }
-        if (!pace.mayBegin(nowNs) || !isDue(nowNs)) {
-            return 0;
-        }
         if (membership.isSoleVoter(raft.memberId()) && membership.learners().length == 0) {
             integrity.corruptCluster(false, state.machine().appliedIndex());
-            return 0;
+        }
+        return 0;
+    }
+
+    /** The leader has sent a heartbeat, which has yet to be flushed. */
+    public void onHeartbeat(long nowNs) {
+        Membership membership = raft.membership();
+        boolean mayAsk = raft.isLeader() && !state.isFenced() && membership.contains(raft.memberId());
+        if (!mayAsk || round.isOpen() || nowNs - beganNs < intervalNs || !isDue(nowNs)) {
+            return;
         }
         beganNs = nowNs;
-        pace.onBegun(nowNs);
         long logIndex = state.machine().appliedIndex();
         round.open(membership, raft.term(), logIndex);
         round.answer(
                 raft.memberId(), state.machine().digestLow(), state.machine().digestHigh());
         sendProbes(nowNs);
-        return 1;
     }
 
     private boolean isDue(long nowNs) {
@@ -260,7 +250,6 @@ public final class CorruptionCheck {
         }
         if (round.hasDifference(false)) {
             sendVerdicts();
-            sendProbes(askedNs); // a repeated request is answered at once
         }
     }
 
@@ -283,14 +272,10 @@ public final class CorruptionCheck {
             return; // a fenced member's digest is known to be wrong
         }
         dispute = probe.corrupt() == 1 ? differenceFrom(memberId) : null;
-        heldAtDurableIndex = probe.logIndex() == requestedIndex ? NEVER : raft.durableIndex();
-        isRequestNew = true;
-        requestedLow = probe.digestLow();
-        requestedHigh = probe.digestHigh();
         requestedIndex = probe.logIndex();
         requestedTerm = probe.term();
         requestedBy = memberId;
-        answer(requestedNs);
+        answer();
     }
 
     /** The next leader has to know which members differed, to notice when an operator removes one of them. */
@@ -312,14 +297,11 @@ public final class CorruptionCheck {
         return !raft.isLeader() && raft.leaderId() == memberId && raft.term() == term;
     }
 
-    private int answer(long nowNs) {
+    private int answer() {
         if (requestedIndex == NEVER || state.machine().appliedIndex() < requestedIndex) {
             return 0;
         }
         if (digests.find(requestedIndex)) {
-            if (awaitsAcknowledgement(nowNs)) {
-                return 0;
-            }
             replyEncoder
                     .wrapAndApplyHeader(buffer, 0, headerEncoder)
                     .term(requestedTerm)
@@ -332,14 +314,6 @@ public final class CorruptionCheck {
         }
         requestedIndex = NEVER;
         return 1;
-    }
-
-    private boolean awaitsAcknowledgement(long nowNs) {
-        return digests.low() == requestedLow
-                && digests.high() == requestedHigh
-                && raft.durableIndex() == heldAtDurableIndex
-                && state.machine().appliedIndex() == requestedIndex
-                && nowNs - requestedNs < intervalNs;
     }
 
     public void onVerdict(long memberId, DirectBuffer source, int offset, int length) {

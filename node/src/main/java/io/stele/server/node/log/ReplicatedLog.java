@@ -162,10 +162,6 @@ public final class ReplicatedLog {
         return true;
     }
 
-    public void onAppendsPaused() {
-        raft.onAppendsPaused();
-    }
-
     public void onApplied(long logIndex) {
         appliedIndex = logIndex;
         raft.onApplied(logIndex);
@@ -195,6 +191,11 @@ public final class ReplicatedLog {
     /** For a fenced member that keeps its log: skips to a snapshot's index, if the log holds that entry durably. */
     public boolean skipToSnapshot(long logIndex, long logTerm, Membership membership) {
         return raft.replaceState(logIndex, logTerm, membership);
+    }
+
+    /** Whether {@link #advanceDurableIndex} has an fsync to report. */
+    public boolean hasCompletedFsync() {
+        return sync.durable() != fsyncMark;
     }
 
     /** Tells Raft about completed fsyncs. */

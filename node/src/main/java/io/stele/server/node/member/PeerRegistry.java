@@ -347,8 +347,8 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return link.pollUrgent(isIsolated ? DroppedFrames.INSTANCE : handler, limit);
     }
 
-    public boolean hasArrivals() {
-        return link.hasArrivals();
+    public long sleepNs() {
+        return link.sleepNs();
     }
 
     public void flush() {

@@ -20,49 +20,34 @@ final class ParkingIdleStrategyTest {
     private static final long TIME_NS = TimeUnit.SECONDS.toNanos(10);
 
     @Test
-    void shouldRunOneMoreCycleBetweenRaisingTheFlagAndSleeping() {
+    void shouldRunAnotherCycleForAWakeUpDuringTheLastOne() {
         AtomicInteger sleeps = new AtomicInteger();
         AtomicInteger wakes = new AtomicInteger();
         ParkingIdleStrategy idle =
                 new ParkingIdleStrategy(0, 1, ns -> sleeps.incrementAndGet(), wakes::incrementAndGet);
         idle.wake();
-        assertEquals(0, wakes.get(), "awake: nothing to do");
         idle.idle(0);
-        assertEquals(0, sleeps.get(), "the flag is up, the next cycle still runs");
-        idle.wake();
-        assertEquals(1, wakes.get(), "a producer now has to wake the agent");
-        idle.idle(1);
-        assertEquals(0, sleeps.get(), "that cycle found work");
-        idle.wake();
-        assertEquals(2, wakes.get(), "after a wait the flag is up again for the next cycle");
+        assertEquals(0, sleeps.get());
         idle.idle(0);
         assertEquals(1, sleeps.get());
+        assertEquals(0, wakes.get(), "the agent was awake");
     }
 
     @Test
-    void shouldLowerTheFlagWhileThereIsWork() {
-        AtomicInteger calls = new AtomicInteger();
-        ParkingIdleStrategy idle = new ParkingIdleStrategy(0, 1, ns -> calls.incrementAndGet(), calls::incrementAndGet);
-        idle.idle(0);
-        idle.idle(1);
-        idle.idle(1);
-        idle.wake();
-        idle.idle(0);
-        assertEquals(0, calls.get(), "neither a wake-up nor a sleep");
-    }
-
-    @Test
-    void shouldSleepNoLongerThanTheRequestedLimit() {
+    void shouldSleepUntilTheEarliestDeadlineOfTheLastCycle() {
         AtomicLong slept = new AtomicLong();
         ParkingIdleStrategy idle = new ParkingIdleStrategy(0, 1000, slept::set, () -> {});
+        idle.sleepAtMost(5);
+        idle.idle(1);
+        idle.sleepAtMost(20);
         idle.sleepAtMost(30);
         idle.idle(0);
-        idle.sleepAtMost(20);
-        idle.idle(0);
         assertEquals(20, slept.get());
+        idle.sleepAtMost(-1);
         idle.idle(0);
+        assertEquals(20, slept.get(), "the deadline has passed");
         idle.idle(0);
-        assertEquals(1000, slept.get(), "the limit applies to one sleep only");
+        assertEquals(1000, slept.get());
     }
 
     @Test

@@ -52,8 +52,8 @@ public abstract class ForwardingPeerLink implements PeerLink {
     }
 
     @Override
-    public boolean hasArrivals() {
-        return link.hasArrivals();
+    public long sleepNs() {
+        return link.sleepNs();
     }
 
     @Override

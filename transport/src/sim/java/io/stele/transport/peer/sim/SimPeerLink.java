@@ -134,11 +134,6 @@ public final class SimPeerLink implements PeerLink {
         return poll(handler, limit, StreamKind.URGENT);
     }
 
-    @Override
-    public boolean hasArrivals() {
-        return false;
-    }
-
     private int poll(PeerHandler handler, int limit, StreamKind last) {
         int count = 0;
         long nowNs = network.nowNs();

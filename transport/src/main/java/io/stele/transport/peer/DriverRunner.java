@@ -1,0 +1,53 @@
+package io.stele.transport.peer;
+
+import org.agrona.concurrent.AgentInvoker;
+
+/**
+ * Runs the media driver when a socket is readable, when the link has work for it, and at its deadline. The polling
+ * thread does that itself, or a {@link PeerThread} does it for the whole life of the driver.
+ */
+interface DriverRunner extends AutoCloseable {
+    /** Precedes each poll of the streams. */
+    void poll();
+
+    /** Frames were offered, or were taken so that a window may have opened. */
+    void flush();
+
+    /** Aeron's client waits for the answer to a command. */
+    void runCommand();
+
+    /** Whether a full stream keeps frames waiting, so that the polling thread has to learn of new capacity. */
+    default void awaitsCapacity(boolean value) {}
+
+    /** How long the polling thread may sleep. */
+    long sleepNs();
+
+    @Override
+    default void close() {}
+
+    /** On the polling thread. */
+    record Inline(AgentInvoker driver, DatagramLayer layer, DriverSockets sockets) implements DriverRunner {
+        @Override
+        public void poll() {
+            if (sockets.await(0) || layer.sleepNs() <= 0) {
+                layer.run(driver);
+            }
+            layer.takeHasNews(); // the caller is about to look
+        }
+
+        @Override
+        public void flush() {
+            layer.run(driver);
+        }
+
+        @Override
+        public void runCommand() {
+            driver.invoke();
+        }
+
+        @Override
+        public long sleepNs() {
+            return layer.takeHasNews() ? 0 : layer.sleepNs();
+        }
+    }
+}
