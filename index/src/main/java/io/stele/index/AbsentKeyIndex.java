@@ -15,7 +15,7 @@ public final class AbsentKeyIndex implements KeyIndex {
     public void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {}
 
     @Override
-    public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {}
+    public void invalidate(DirectBuffer key, int offset, int length) {}
 
     @Override
     public void remove(DirectBuffer key, int offset, int length) {}

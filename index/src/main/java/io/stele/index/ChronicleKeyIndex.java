@@ -35,7 +35,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
     /** Null before the first map, and after the index has closed. */
     private ChronicleTable current;
 
-    /** The table that is being copied, or null. A key that changes leaves it. */
+    /** The table that is being copied, or null. A key that changes is outdated in it. */
     private ChronicleTable previous;
 
     /** Builds a table, or frees one and yields null. Null if neither is under way. */
@@ -81,9 +81,9 @@ public final class ChronicleKeyIndex implements KeyIndex {
     }
 
     @Override
-    public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+    public void invalidate(DirectBuffer key, int offset, int length) {
         if (beginChange(key, offset, length)) {
-            current.update(changed, entry);
+            current.invalidate(changed.hash);
         }
     }
 
@@ -112,7 +112,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
         }
         changed.of(key, offset, length);
         if (previous != null) {
-            previous.remove(changed);
+            previous.invalidate(changed.hash);
         }
         return true;
     }

@@ -17,11 +17,14 @@ final class ChronicleMapFactory {
     /** Fills two thirds of a hash table of one page. Lookups wait for memory, so a larger table is slower. */
     static final int SEGMENT_ENTRIES = SEGMENT_CHUNKS / 3;
 
-    /** A segment's chunks, and an upper bound for its hash table, its free list and its share of the headers. */
-    static final int SEGMENT_BYTES = SEGMENT_CHUNKS * CHUNK_BYTES + 8 * 1024;
+    /** A segment's share of the {@link EntryTags}, which its entries also fill to two thirds. */
+    static final int SEGMENT_TAG_BYTES = SEGMENT_CHUNKS / 2 * Long.BYTES;
 
-    /** The most that Chronicle allows. */
-    static final int SEGMENTS_MAX = 1 << 30;
+    /** A segment's chunks and tags, and an upper bound for its hash table, free list and share of the headers. */
+    static final int SEGMENT_BYTES = SEGMENT_CHUNKS * CHUNK_BYTES + SEGMENT_TAG_BYTES + 8 * 1024;
+
+    /** The most whose tags fit one buffer: a map of 36 GiB. */
+    static final int SEGMENTS_MAX = Integer.MAX_VALUE / SEGMENT_TAG_BYTES;
 
     private ChronicleMapFactory() {}
 

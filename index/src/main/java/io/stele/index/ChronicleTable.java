@@ -14,13 +14,14 @@ import net.openhft.chronicle.map.MapSegmentContext;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One map of a fixed size. Any thread may call {@link #get}; the rest belongs to the index's owner.
  *
- * <p>Eviction gives a second chance. A read marks its entry as used. An update or a sweep clears the mark, or drops an
- * entry that has none. So keys that are only written, or no longer read, leave the map.
+ * <p>An entry counts only while it has its key's tag in {@link EntryTags}. Eviction gives a second chance: a read marks
+ * its entry as used, and a sweep clears the mark, or drops an entry that has none or is outdated.
  */
 final class ChronicleTable implements AutoCloseable {
     /** A full segment is swept after this many refusals, which bounds the share of misses that pay for an eviction. */
@@ -30,6 +31,8 @@ final class ChronicleTable implements AutoCloseable {
     private static final long SPIN_NS = 20_000;
 
     private final ChronicleMap<Span, Span> map;
+    private final UnsafeBuffer tagMemory;
+    private final EntryTags tags;
 
     /** For each segment, the entries that it has refused since it became full; 0 if it is not full. */
     private final int[] refusals;
@@ -38,6 +41,7 @@ final class ChronicleTable implements AutoCloseable {
     private final MapValue encoded = new MapValue();
     private final MapValue held = new MapValue();
     private final Span heldKey = new Span();
+    private final Span.Key visitedKey = new Span.Key();
     private final UnsafeBuffer keyBytes = new UnsafeBuffer();
 
     /** The keys of the segment that is being swept, each after its length. */
@@ -49,16 +53,25 @@ final class ChronicleTable implements AutoCloseable {
     ChronicleTable(int segmentCount) {
         refusals = new int[segmentCount];
         map = ChronicleMapFactory.create(segmentCount);
+        int tagBytes = segmentCount * ChronicleMapFactory.SEGMENT_TAG_BYTES;
+        try { // like the map, outside the limit on direct buffers
+            tagMemory = new UnsafeBuffer(UnsafeApi.allocateMemory(tagBytes), tagBytes);
+        } catch (OutOfMemoryError e) {
+            map.close();
+            throw e;
+        }
+        tagMemory.setMemory(0, tagBytes, (byte) 0);
+        tags = new EntryTags(tagMemory);
         loadClasses();
     }
 
     /** Passes one key through the map, because the first use would load a hundred classes on the node thread. */
     private void loadClasses() {
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[1]);
-        Span key = new Span.Key().of(bytes, 0, 1);
+        Span.Key key = new Span.Key().of(bytes, 0, 1);
         try {
             offer(key, () -> bytes);
-            update(key, () -> bytes);
+            get(key, held, encoded);
             sweep(0);
             remove(key);
         } finally {
@@ -76,12 +89,13 @@ final class ChronicleTable implements AutoCloseable {
     }
 
     long offHeapBytes() {
-        return map.offHeapMemoryUsed();
+        return map.offHeapMemoryUsed() + tagMemory.capacity();
     }
 
     /** Reads the key's value, if there is one, and marks it as used. {@code mark} is the calling thread's scratch. */
-    boolean get(Span key, MapValue into, MapValue mark) {
-        if (map.getUsing(key, into) == null) {
+    boolean get(Span.Key key, MapValue into, MapValue mark) {
+        long tag = tags.find(key.hash);
+        if (tag == EntryTags.NONE || map.getUsing(key, into) == null || !into.has(tag)) {
             return false;
         }
         if (!into.isUsed()) {
@@ -102,13 +116,14 @@ final class ChronicleTable implements AutoCloseable {
     }
 
     /** Returns false if the key's segment is full. The map then has no entry for the key. */
-    boolean offer(Span key, Supplier<DirectBuffer> entry) {
+    boolean offer(Span.Key key, Supplier<DirectBuffer> entry) {
+        tags.revoke(key.hash);
         int segment;
         try (ExternalMapQueryContext<Span, Span, ?> query = map.queryContext(key)) {
             lock(query.updateLock());
             segment = query.segmentIndex();
             boolean mayFit = removeIn(query) || refusals[segment] == 0;
-            if (mayFit && tryInsert(query, encoded.encode(scratch, entry.get(), true))) {
+            if (mayFit && tryInsert(query, key.hash, entry.get(), true)) {
                 return true;
             }
         }
@@ -118,25 +133,13 @@ final class ChronicleTable implements AutoCloseable {
         return false;
     }
 
-    void update(Span key, Supplier<DirectBuffer> entry) {
-        if (!holds(key)) {
-            return;
-        }
-        MapValue value = held.isUsed() ? encoded.encode(scratch, entry.get(), false) : null;
-        try (ExternalMapQueryContext<Span, Span, ?> query = map.queryContext(key)) {
-            lock(query.writeLock());
-            if (value != null && value.length <= held.length) {
-                query.replaceValue(query.entry(), query.wrapValueAsData(value));
-                heldBytes -= held.length - value.length;
-            } else if (removeIn(query) && value != null && refusals[query.segmentIndex()] == 0) {
-                // Not a replacement: one that finds the segment full leaves the old entry in chunks that it has freed.
-                tryInsert(query, value);
-            }
-        }
+    void invalidate(long hash) {
+        tags.revoke(hash);
     }
 
-    void remove(Span key) {
-        if (holds(key)) {
+    void remove(Span.Key key) {
+        if (tags.find(key.hash) != EntryTags.NONE) {
+            tags.revoke(key.hash);
             try (ExternalMapQueryContext<Span, Span, ?> query = map.queryContext(key)) {
                 lock(query.writeLock());
                 removeIn(query);
@@ -144,14 +147,13 @@ final class ChronicleTable implements AutoCloseable {
         }
     }
 
-    /** Drops the segment's unused entries, and clears the marks of the others. */
+    /** Drops the segment's unused and outdated entries, and clears the marks of the others. */
     void sweep(int segment) {
         refusals[segment] = 0;
         sweptLength = 0;
         visit(segment, this::listKey); // an iteration gives no access to the write lock
-        for (int at = 0; at < sweptLength; at += Integer.BYTES + heldKey.length) {
-            heldKey.wrap(sweptKeys.addressOffset() + at + Integer.BYTES, sweptKeys.getInt(at));
-            age(heldKey);
+        for (int at = 0; at < sweptLength; at += Integer.BYTES + visitedKey.length) {
+            age(visitedKey.of(sweptKeys, at + Integer.BYTES, sweptKeys.getInt(at)));
         }
     }
 
@@ -161,7 +163,7 @@ final class ChronicleTable implements AutoCloseable {
         sweptLength += Integer.BYTES + heldKey.length;
     }
 
-    private void age(Span key) {
+    private void age(Span.Key key) {
         try (ExternalMapQueryContext<Span, Span, ?> query = map.queryContext(key)) {
             lock(query.writeLock());
             MapEntry<Span, Span> entry = query.entry();
@@ -169,22 +171,23 @@ final class ChronicleTable implements AutoCloseable {
                 return; // the key's bytes are damaged, so no lookup finds it either
             }
             entry.value().getUsing(held);
-            if (held.isUsed()) {
+            if (held.isUsed() && held.has(tags.find(key.hash))) {
                 held.markUsed(false);
             } else {
+                tags.revoke(key.hash);
                 removeIn(query);
             }
         }
     }
 
-    /** Copies the segment's entries, as far as they fit, to a table that has none of their keys. */
+    /** Copies the segment's current entries, as far as they fit, to a table that has none of their keys. */
     void copy(int segment, ChronicleTable target) {
-        visit(segment, () -> target.add(heldKey, held));
+        visitCurrent(segment, () -> target.add(visitedKey, held));
     }
 
     void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor) {
         for (int segment = 0; segment < segmentCount(); segment++) {
-            visit(segment, () -> visitor.accept(keyBytes, held.entry()));
+            visitCurrent(segment, () -> visitor.accept(keyBytes, held.entry()));
         }
     }
 
@@ -192,6 +195,7 @@ final class ChronicleTable implements AutoCloseable {
     @Override
     public void close() {
         map.close();
+        UnsafeApi.freeMemory(tagMemory.addressOffset());
     }
 
     /** Runs the action with {@link #heldKey}, {@link #keyBytes} and {@link #held} on each entry. Readers go on. */
@@ -206,16 +210,20 @@ final class ChronicleTable implements AutoCloseable {
         }
     }
 
-    /** Takes only the read lock, so that writes to keys that are not held never wait for a reader. */
-    private boolean holds(Span key) {
-        return heldBytes > 0 && map.getUsing(key, held) != null;
+    /** Likewise, also with {@link #visitedKey}, on the entries that are not outdated. */
+    private void visitCurrent(int segment, Runnable action) {
+        visit(segment, () -> {
+            if (held.has(tags.find(visitedKey.of(keyBytes, 0, heldKey.length).hash))) {
+                action.run();
+            }
+        });
     }
 
-    private void add(Span key, MapValue value) {
+    private void add(Span.Key key, MapValue value) {
         try (ExternalMapQueryContext<Span, Span, ?> query = map.queryContext(key)) {
             if (refusals[query.segmentIndex()] == 0) {
                 lock(query.updateLock());
-                tryInsert(query, value);
+                tryInsert(query, key.hash, value.entry(), value.isUsed());
             }
         }
     }
@@ -231,10 +239,13 @@ final class ChronicleTable implements AutoCloseable {
         return true;
     }
 
-    private boolean tryInsert(ExternalMapQueryContext<Span, Span, ?> query, MapValue value) {
+    private boolean tryInsert(
+            ExternalMapQueryContext<Span, Span, ?> query, long hash, DirectBuffer entry, boolean isUsed) {
+        MapValue value = encoded.encode(scratch, entry, isUsed, tags.issue(hash));
         try {
             query.insert(query.absentEntry(), query.wrapValueAsData(value));
         } catch (IllegalStateException full) { // how Chronicle reports a full segment; the map is unchanged
+            tags.revoke(hash);
             refusals[query.segmentIndex()]++;
             return false;
         }
@@ -253,7 +264,7 @@ final class ChronicleTable implements AutoCloseable {
             try {
                 isLocked = lock.tryLock(SPIN_NS, TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
-                isInterrupted = true; // a change that was given up would leave a stale entry
+                isInterrupted = true; // a change that was given up would leave the counts wrong
             }
             if (!isLocked) {
                 LockSupport.parkNanos(SPIN_NS);

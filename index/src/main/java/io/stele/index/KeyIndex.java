@@ -10,7 +10,7 @@ import org.agrona.MutableDirectBuffer;
  * read it through its own {@link Reader}.
  *
  * <p>It may drop any entry at any time, so a miss says nothing. Its owner reports every change of a key, so a lookup
- * never returns an entry that was replaced or removed before the lookup began.
+ * never returns an entry that was outdated or removed before the lookup began.
  *
  * <p>The owner passes an entry as a supplier of a buffer of the entry's length, which is called only if the index wants
  * the entry.
@@ -39,8 +39,8 @@ public interface KeyIndex extends AutoCloseable {
     /** A read has found no usable entry. The index may hold this one from now on, and holds no earlier one. */
     void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry);
 
-    /** The key has a new version. If the key is held, its entry is replaced or dropped. */
-    void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry);
+    /** The key has a new version. Takes no lock, and leaves the entry's memory to the next offer or sweep. */
+    void invalidate(DirectBuffer key, int offset, int length);
 
     /** Removes the key if it is held. */
     void remove(DirectBuffer key, int offset, int length);
@@ -55,7 +55,7 @@ public interface KeyIndex extends AutoCloseable {
         return 0;
     }
 
-    /** For checks: visits each key with its entry, at least once. The visitor must not use the index. */
+    /** For checks: visits each key with its current entry, at least once. The visitor must not use the index. */
     void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor);
 
     /** Readers may be in a lookup meanwhile. */

@@ -19,7 +19,11 @@ sealed class Span permits Span.Key, MapValue {
     static final class Key extends Span {
         private final UnsafeBuffer scratch = new UnsafeBuffer(ByteBuffer.allocateDirect(KeyIndex.KEY_LENGTH_MAX));
 
-        Span of(DirectBuffer key, int offset, int keyLength) {
+        /** For {@link EntryTags}. */
+        long hash;
+
+        Key of(DirectBuffer key, int offset, int keyLength) {
+            hash = EntryTags.hash(key, offset, keyLength);
             if (key.byteArray() == null) {
                 wrap(key.addressOffset() + offset, keyLength);
             } else {

@@ -77,7 +77,7 @@ class ConcurrentReadersTest {
             int length = random.nextInt(IndexDriver.ENTRY_LENGTH_MIN, KeyIndex.ENTRY_LENGTH_MAX);
             switch (random.nextInt(8)) {
                 case 0 -> writer.remove(id);
-                case 1, 2, 3 -> writer.update(id, version, length);
+                case 1, 2, 3 -> writer.invalidate(id);
                 default -> writer.offer(id, version, length);
             }
             versions.set(id, version);
@@ -111,7 +111,7 @@ class ConcurrentReadersTest {
         KeyIndex index = new ChronicleKeyIndex(context.buildInBackground(false));
         UnsafeBuffer key = new UnsafeBuffer(new byte[] {1, 2, 3, 4});
         index.offer(key, 0, 4, () -> key);
-        index.update(key, 0, 4, () -> key); // so the lookup returns to the map, to mark the entry
+        index.doWork(ChronicleKeyIndex.SWEEP_PERIOD_NS); // so the lookup returns to the map, to mark the entry
         Semaphore inside = new Semaphore(0);
         Semaphore resumed = new Semaphore(0);
         UnsafeBuffer stalling = new UnsafeBuffer(new byte[KeyIndex.ENTRY_LENGTH_MAX]) {

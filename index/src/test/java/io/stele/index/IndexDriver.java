@@ -47,8 +47,8 @@ final class IndexDriver {
         index.offer(key(id), 3, keyLength(id), entry(id, version, length));
     }
 
-    void update(int id, int version, int length) {
-        index.update(key(id), 3, keyLength(id), entry(id, version, length));
+    void invalidate(int id) {
+        index.invalidate(key(id), 3, keyLength(id));
     }
 
     void remove(int id) {

@@ -43,7 +43,10 @@ class KeyIndexTest {
             int id = random.nextInt(isCalm || random.nextInt(4) == 0 ? 20 : versions.length);
             int length = random.nextInt(IndexDriver.ENTRY_LENGTH_MIN, 1 + (KeyIndex.ENTRY_LENGTH_MAX >> (id % 3)));
             switch (random.nextInt(12)) {
-                case 0, 1, 2 -> driver.update(id, ++versions[id], length);
+                case 0, 1, 2 -> {
+                    versions[id]++;
+                    driver.invalidate(id);
+                }
                 case 3 -> {
                     versions[id]++;
                     driver.remove(id);
@@ -111,19 +114,15 @@ class KeyIndexTest {
     }
 
     @Test
-    void shouldUpdateOnlyKeysThatAreRead() {
+    void shouldLoseOnlyTheKeysThatAreWritten() {
         try (KeyIndex index = new ChronicleKeyIndex(small())) {
             IndexDriver driver = new IndexDriver(index);
-            driver.update(1, 1, LENGTH);
-            assertEquals(MISS, driver.get(1));
-            driver.offer(1, 1, LENGTH);
-            for (int version = 2; version < 10; version++) {
-                driver.update(1, version, LENGTH * (1 + version % 3));
-                assertEquals(version, driver.get(1));
+            driver.read(0, 200, LENGTH, 0);
+            for (int id = 150; id < 200_000; id++) {
+                driver.invalidate(id);
             }
-            driver.update(1, 10, LENGTH);
-            driver.update(1, 11, LENGTH);
-            assertEquals(MISS, driver.get(1));
+            assertEquals(150, driver.read(0, 200, LENGTH, 0));
+            assertEquals(200, driver.read(0, 200, LENGTH, 0));
         }
     }
 
@@ -192,7 +191,8 @@ class KeyIndexTest {
         for (int i = 0; i < 20_000; i++) {
             int id = i % 101;
             driver.read(id, 1, LENGTH, 0);
-            driver.update(id, i, LENGTH + i % 3);
+            driver.invalidate(id);
+            driver.offer(id, i, LENGTH + i % 3);
             assertEquals(i, driver.get(id));
             if (i % 5 == 0) {
                 driver.remove(id);

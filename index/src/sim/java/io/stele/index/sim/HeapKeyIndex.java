@@ -1,5 +1,6 @@
 package io.stele.index.sim;
 
+import io.stele.index.EntryTags;
 import io.stele.index.KeyIndex;
 import java.util.Arrays;
 import java.util.Map;
@@ -10,9 +11,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The key index on the heap, for the simulator and for tests: it holds every key offered, deterministically. */
+/** The key index on the heap, for the simulator and for tests: a deterministic map under the real tags. */
 public final class HeapKeyIndex implements KeyIndex {
-    private final Map<byte[], byte[]> entries = new ConcurrentSkipListMap<>(Arrays::compare);
+    private static final int TAG_BYTES = 64 * 1024;
+
+    private record Entry(long tag, UnsafeBuffer bytes) {}
+
+    private final EntryTags tags = new EntryTags(new UnsafeBuffer(new byte[TAG_BYTES]));
+    private final Map<byte[], Entry> entries = new ConcurrentSkipListMap<>(Arrays::compare);
     private final int keyLengthMax;
     private Runnable hook;
 
@@ -41,36 +47,48 @@ public final class HeapKeyIndex implements KeyIndex {
 
     private int get(DirectBuffer key, int offset, int length, MutableDirectBuffer into) {
         runHook();
-        byte[] entry = entries.get(copy(key, offset, length));
+        long tag = tags.find(EntryTags.hash(key, offset, length));
+        Entry entry = entries.get(copy(key, offset, length));
         runHook();
-        if (entry == null) {
+        if (entry == null || entry.tag != tag) {
             return MISS;
         }
-        into.putBytes(0, entry);
-        return entry.length;
+        into.putBytes(0, entry.bytes.byteArray());
+        return entry.bytes.capacity();
     }
 
     @Override
     public void offer(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
         if (length <= keyLengthMax) {
-            change(() -> entries.put(copy(key, offset, length), copy(entry.get())));
+            change(() -> {
+                long tag = tags.issue(EntryTags.hash(key, offset, length));
+                entries.put(copy(key, offset, length), new Entry(tag, new UnsafeBuffer(copy(entry.get()))));
+            });
         }
     }
 
     @Override
-    public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
-        change(() -> entries.computeIfPresent(copy(key, offset, length), (held, old) -> copy(entry.get())));
+    public void invalidate(DirectBuffer key, int offset, int length) {
+        change(() -> tags.revoke(EntryTags.hash(key, offset, length)));
     }
 
     @Override
     public void remove(DirectBuffer key, int offset, int length) {
-        change(() -> entries.remove(copy(key, offset, length)));
+        change(() -> {
+            tags.revoke(EntryTags.hash(key, offset, length));
+            entries.remove(copy(key, offset, length));
+        });
     }
 
     /** The visitor gets the entries themselves, so a test can damage them. */
     @Override
     public void forEach(BiConsumer<DirectBuffer, DirectBuffer> visitor) {
-        entries.forEach((key, entry) -> visitor.accept(new UnsafeBuffer(key), new UnsafeBuffer(entry)));
+        entries.forEach((bytes, entry) -> {
+            UnsafeBuffer key = new UnsafeBuffer(bytes);
+            if (entry.tag == tags.find(EntryTags.hash(key, 0, bytes.length))) {
+                visitor.accept(key, entry.bytes);
+            }
+        });
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
- * The node thread's changes to the key index. Only reads add keys, so loading and replay pay for no insertion. An entry
+ * The node thread's offers to the key index. Only reads add keys, so loading and replay pay for no insertion. An entry
  * is encoded only when the index asks for it.
  */
 final class KeyEntries {
@@ -19,23 +19,13 @@ final class KeyEntries {
     private final KeyEntry entry = new KeyEntry();
     private final Supplier<DirectBuffer> encoder = this::encode;
     private final KeyRecord absent = new KeyRecord();
-    private DirectBuffer key;
-    private int keyOffset;
-    private int keyLength;
+    private KeyRange key;
     private KeyRecord record;
     private RevisionView content;
-    private boolean hasPlace;
 
     KeyEntries(KeyIndex index, BTree revisions) {
         this.revisions = revisions;
         this.index = index;
-    }
-
-    /** A long value gets its place from the next read: its extent is not in the file yet. */
-    void onPut(DirectBuffer buffer, int offset, int length, KeyRecord newest, RevisionView version) {
-        if (prepare(buffer, offset, length, newest, version)) {
-            index.update(buffer, offset, length, encoder);
-        }
     }
 
     /**
@@ -43,10 +33,11 @@ final class KeyEntries {
      * or null if the read did not want the value.
      */
     void onFound(KeyRange single, KeyRecord newest, RevisionView version) {
-        if (prepare(single.buffer(), single.keyOffset(), single.keyLength(), newest, version)) {
-            hasPlace =
-                    version != null && version.valueLength() > KeyEntry.VALUE_LENGTH_MAX && revisions.foundPlace(place);
-            index.offer(key, keyOffset, keyLength, encoder);
+        if (single.keyLength() <= KeyIndex.KEY_LENGTH_MAX) {
+            key = single;
+            record = newest;
+            content = version;
+            index.offer(key.buffer(), key.keyOffset(), key.keyLength(), encoder);
         }
     }
 
@@ -55,17 +46,9 @@ final class KeyEntries {
         onFound(single, absent, null);
     }
 
-    private boolean prepare(DirectBuffer buffer, int offset, int length, KeyRecord newest, RevisionView version) {
-        key = buffer;
-        keyOffset = offset;
-        keyLength = length;
-        record = newest;
-        content = version;
-        hasPlace = false;
-        return length <= KeyIndex.KEY_LENGTH_MAX;
-    }
-
     private DirectBuffer encode() {
-        return entry.encode(key, keyOffset, keyLength, record, content, hasPlace ? place : null);
+        boolean hasPlace =
+                content != null && content.valueLength() > KeyEntry.VALUE_LENGTH_MAX && revisions.foundPlace(place);
+        return entry.encode(key.buffer(), key.keyOffset(), key.keyLength(), record, content, hasPlace ? place : null);
     }
 }

@@ -24,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  *
  * <p>The checksum covers the rest. The message has the value if that is short. For a long one, the place of its extent
- * follows once a read has found it. {@code valueLength} is -1 if no read has asked for the value. An absent key has
+ * follows, if it has one. {@code valueLength} is -1 if no read has asked for the value. An absent key has
  * version 0, and a mod revision since which it has been absent.
  */
 public final class KeyEntry {

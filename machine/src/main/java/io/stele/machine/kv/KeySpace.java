@@ -321,7 +321,7 @@ public final class KeySpace {
         append(headLength, value, valueOffset, valueLength);
         next.valueHash = summary.valueHash(change);
         keys.putSought(keyRecordScratch, 0, KeyDescriptor.encode(keyRecordScratch, 0, next), true);
-        entries.onPut(key, keyOffset, keyLength, next, change);
+        index.invalidate(key, keyOffset, keyLength);
         digest.replaceKey(key, keyOffset, keyLength, existing, next);
         long oldLease = existing == null ? 0 : existing.lease;
         if (oldLease != lease) {

@@ -38,8 +38,8 @@ final class SlowIndex implements KeyIndex {
     }
 
     @Override
-    public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
-        index.update(key, offset, length, entry);
+    public void invalidate(DirectBuffer key, int offset, int length) {
+        index.invalidate(key, offset, length);
     }
 
     @Override

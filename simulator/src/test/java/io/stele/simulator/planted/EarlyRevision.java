@@ -37,8 +37,8 @@ final class EarlyRevision implements Ports {
             }
 
             @Override
-            public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
-                index.update(key, offset, length, entry);
+            public void invalidate(DirectBuffer key, int offset, int length) {
+                index.invalidate(key, offset, length);
                 publish();
             }
 

@@ -128,9 +128,9 @@ final class PlantedNodeBugs {
         }
 
         @Override
-        public void update(DirectBuffer key, int offset, int length, Supplier<DirectBuffer> entry) {
+        public void invalidate(DirectBuffer key, int offset, int length) {
             if (newReader().get(key, offset, length, new ExpandableArrayBuffer()) != MISS && ++updates % 3 != 0) {
-                index.update(key, offset, length, entry);
+                index.invalidate(key, offset, length);
             }
         }
 

@@ -81,15 +81,21 @@ class HitReaderTest {
     void shouldAnswerALinearizableHitOnlyAfterItsReadIndex() {
         warm(follower, ROOT, LOCAL_GET);
         long before = hits(follower);
-        follower.pausedUntilNs = Long.MAX_VALUE;
-        admin(AuthRequests.of(Request.put("k", "new")));
 
+        assertEquals("new", getAfterMissing(Request.put("k", "new")));
+        assertEquals(before, hits(follower), "the put has outdated the entry");
+
+        assertEquals("new", getAfterMissing(Request.put("other", "v")));
+        assertEquals(before + 1, hits(follower));
+    }
+
+    private String getAfterMissing(Request write) {
+        follower.pausedUntilNs = Long.MAX_VALUE;
+        admin(AuthRequests.of(write));
         SimClient client = withoutNode(follower, ROOT, GET);
         assertNull(client.receive());
         follower.pausedUntilNs = 0;
-
-        assertEquals("new", value(cluster.next(client)));
-        assertEquals(before + 1, hits(follower));
+        return value(cluster.next(client));
     }
 
     @Test
