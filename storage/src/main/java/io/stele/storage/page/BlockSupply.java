@@ -158,6 +158,7 @@ final class BlockSupply {
         }
         int firstNew = map.capacity();
         adopt();
+        pages.cache().onAdded(firstNew, map.capacity() - firstNew);
         written.onAdded(firstNew, map.capacity() - firstNew); // no root may cover space that has not been synced
     }
 

@@ -183,6 +183,11 @@ public final class PageCachePolicy {
         cachedPages[block % CACHED_PAGES_MAX] = generation << Integer.SIZE | block;
     }
 
+    /** The file has grown. A store to reserved space counts as a wait for the disk, and would make the store cold. */
+    public void onAdded(int block, int count) {
+        untouched.set(block, block + count);
+    }
+
     public void onValuesLeft(int region) {
         formerValueRegions.set(region);
     }
