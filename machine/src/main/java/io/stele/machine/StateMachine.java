@@ -51,6 +51,7 @@ public final class StateMachine implements MachineView {
     private final AdmissionQueries checks;
     private final LeasesView leases;
     private final Sweep sweep;
+    private final ApplyBatch batch;
     private final Crc32c crc = new Crc32c();
 
     /** Loads the state from the store; an empty store yields an empty state. */
@@ -62,6 +63,7 @@ public final class StateMachine implements MachineView {
         checks = new AdmissionQueries(state);
         leases = new LeasesView(state);
         sweep = new Sweep(state, reads);
+        batch = new ApplyBatch(state);
     }
 
     @Override
@@ -82,6 +84,10 @@ public final class StateMachine implements MachineView {
     @Override
     public LeasesView leases() {
         return leases;
+    }
+
+    public ApplyBatch batch() {
+        return batch;
     }
 
     public Sweep sweep() {

@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.machine.ApplyBatch;
 import io.stele.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.backup.BackupHooks;
@@ -12,11 +13,15 @@ import io.stele.server.node.state.StateStore;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.Crc32c;
 import io.stele.transport.LongBuffer;
+import java.util.Arrays;
 import org.agrona.concurrent.NanoClock;
 
 /** Applies committed entries in slices, between which the node keeps serving. A WAL replay is a series of slices. */
 final class Applier {
     private static final int ENTRIES_PER_CYCLE = 1024;
+
+    /** Reading an entry may verify it, and what the slice does not reach is read again. */
+    private static final int READ_AHEAD_BYTES_MAX = 64 * 1024;
 
     private final ReplicatedLog log;
     private final StateStore state;
@@ -28,7 +33,10 @@ final class Applier {
     private final Runnable betweenLongSteps;
     private final EntryFetches fetches;
     private final Crc32c crc = new Crc32c();
-    private final EntryView entry = new EntryView();
+
+    /** The entries that this slice has read, by log index. */
+    private final EntryView[] entries = new EntryView[ApplyBatch.ANNOUNCED_MAX];
+
     private long committedTo;
     private ApplyWait wait = ApplyWait.NONE;
     private long waitCountedNs;
@@ -51,6 +59,7 @@ final class Applier {
         this.views = views;
         this.time = time;
         this.diagnostics = diagnostics;
+        Arrays.setAll(entries, i -> new EntryView());
         fetches = new EntryFetches(log, state, time);
         committedTo = state.machine().appliedIndex();
     }
@@ -89,6 +98,15 @@ final class Applier {
         if (to < from) {
             return 0;
         }
+        try {
+            return applySlice(from, to);
+        } finally {
+            state.batch().end();
+        }
+    }
+
+    private int applySlice(long from, long to) {
+        long readTo = from - 1;
         NanoClock clock = time.source();
         long beganNs = clock.nanoTime();
         long next = from;
@@ -99,17 +117,20 @@ final class Applier {
                 break; // a reader thread wakes the node
             }
             long entryBeganNs = nowNs;
-            log.read(next, entry);
+            if (next > readTo) {
+                readTo = readAhead(next, to);
+            }
+            EntryView entry = entry(next);
             if (!state.isReadyFor(entry.length())) {
                 wait = ApplyWait.WRITE;
                 break;
             }
-            verify(next);
+            verify(next, entry);
             if (!log.durableCommit().prepare(next, entry, committedTo)) {
                 wait = ApplyWait.COMMIT_INDEX;
                 break;
             }
-            boolean isAwaited = apply(next);
+            boolean isAwaited = apply(next, entry);
             nowNs = clock.nanoTime();
             diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
         }
@@ -117,8 +138,26 @@ final class Applier {
         return (int) (next - from);
     }
 
+    /** Reads one entry or more, and announces them to the batch. Returns the index of the last. */
+    private long readAhead(long from, long to) {
+        ApplyBatch batch = state.batch();
+        long next = from;
+        for (long bytes = 0; next <= to && next - from < entries.length && bytes < READ_AHEAD_BYTES_MAX; next++) {
+            EntryView entry = entry(next);
+            log.read(next, entry);
+            batch.announce(entry.type(), entry.buffer(), entry.offset(), entry.length());
+            bytes += entry.length();
+        }
+        batch.begin();
+        return next - 1;
+    }
+
+    private EntryView entry(long logIndex) {
+        return entries[(int) (logIndex % ApplyBatch.ANNOUNCED_MAX)];
+    }
+
     /** The payload of a long put is not read here: its checksum goes with the value, and is verified on each read. */
-    private void verify(long logIndex) {
+    private void verify(long logIndex, EntryView entry) {
         if (entry.length() > LongBuffer.HEAP_LENGTH_MAX) {
             betweenLongSteps.run();
         }
@@ -127,8 +166,8 @@ final class Applier {
         log.verifyCopy(logIndex, isCarried ? entry.crc() : crc.of(entry.buffer(), entry.offset(), entry.length()));
     }
 
-    /** Applies the entry that was just read; returns whether a client of this member waited for it. */
-    private boolean apply(long logIndex) {
+    /** Returns whether a client of this member waited for the entry. */
+    private boolean apply(long logIndex, EntryView entry) {
         boolean isLong = entry.length() > LongBuffer.HEAP_LENGTH_MAX;
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());
         state.apply(logIndex, entry, reply);

@@ -16,6 +16,7 @@ import io.stele.storage.page.access.Page;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.cursor.LeafLookahead;
 import io.stele.storage.page.cursor.TreePath;
 import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.layout.PageChecksum;
@@ -32,6 +33,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * values. Entries put as counted are summed in the branches. Node thread only; allocates nothing per operation.
  */
 public final class BTree {
+    private static final int HELD_LEAVES_MAX = 8;
+
     private final Epochs epochs;
     private final BlockSupply supply;
     private final Extents extents;
@@ -73,7 +76,7 @@ public final class BTree {
         valueLengthMax = parts.valueLengthMax();
         this.pages = parts.pages();
         this.root = root;
-        this.path = new TreePath(pages, root);
+        this.path = new TreePath(pages, root, HELD_LEAVES_MAX);
         this.writer = new TreeWriter(parts, root, path, pageBytes);
         this.appender = new LeafAppender(parts, root, path, writer);
         this.shrinker = new TreeShrinker(parts, root, path, writer);
@@ -383,6 +386,11 @@ public final class BTree {
     /** A new cursor on the current state; keep it and seek again after mutations. */
     public Cursor cursor() {
         return new Cursor(pages, root, null);
+    }
+
+    /** A new lookahead on the current state; keep it. */
+    public LeafLookahead lookahead() {
+        return new LeafLookahead(pages, root);
     }
 
     TreeRoot root() {

@@ -49,6 +49,7 @@ final class LeafAppender {
                 pages.beginRewrite(path.blocks[depth]);
             }
             entryBytesMax = TreeWriter.entryBytesMax(0, pages.pageBytes(path.blocks[path.leaf()]));
+            pages.keepRewrites();
             round = pages.rewriteRound();
         }
     }

@@ -165,8 +165,8 @@ public final class PageStore implements AutoCloseable {
     }
 
     /**
-     * Until {@link #endBatch}, treats the changes as one operation: a page that several of them change in a row is
-     * verified once, whole, and gets its checksums at the end. For a few hundred changes of neighbouring keys.
+     * Until {@link #endBatch}, treats the changes as one operation: a sector that several of them change is
+     * verified once, and gets its checksum at the end. For a few hundred changes. Batches do not nest.
      */
     public void beginBatch() {
         pages.beginBatch();

@@ -34,9 +34,6 @@ final class TreeWriter {
 
     private static final int LEAF_ENTRIES_MIN = 2;
 
-    /** After this many changes of one leaf in a row, a batch expects more of them. */
-    private static final int REPEATS_MIN = 4;
-
     private final Epochs epochs;
     private final BlockSupply supply;
     private final UnsafeBuffer scratch;
@@ -51,8 +48,6 @@ final class TreeWriter {
     private PageGuard valueGuard;
 
     private int valueEntry;
-    private int lastChangedLeaf;
-    private int repeats;
 
     TreeWriter(TreeParts parts, TreeRoot root, TreePath path, int pageBytes) {
         epochs = parts.epochs();
@@ -115,11 +110,6 @@ final class TreeWriter {
                 makeWritable(depth);
             }
         }
-        repeats = pages.isInBatch() && path.blocks[leaf] == lastChangedLeaf ? repeats + 1 : 0;
-        lastChangedLeaf = path.blocks[leaf];
-        if (repeats >= REPEATS_MIN) {
-            pages.beginRewrite(lastChangedLeaf);
-        }
     }
 
     /** Copies the page at {@code depth} unless it was allocated in this epoch; its parent must be writable. */
@@ -174,9 +164,6 @@ final class TreeWriter {
     void addWeight(long change) {
         root.weight += change;
         for (int depth = 0; depth < path.leaf(); depth++) {
-            if (repeats >= REPEATS_MIN) {
-                pages.beginRewrite(path.blocks[depth]);
-            }
             addWeight(depth, change);
         }
     }
@@ -228,12 +215,14 @@ final class TreeWriter {
         if (Page.free(b, p, LEAF_SLOT_BYTES) >= entryBytes && entryBytes <= entryBytesMax(0, bytesOf(leaf))) {
             return;
         }
-        pages.beginRewrite(path.blocks[leaf]);
         // Each level may split and may need longer pages for a longer key, and a root may be added. The key that goes
         // up from a leaf may be any of the leaf's; one from a branch needs no longer a page than that branch is.
         int separator = keyLength;
-        for (int i = 0, count = path.count(leaf); i < count; i++) {
-            separator = Math.max(separator, Page.keyLength(b, Page.entry(b, p, LEAF_SLOT_BYTES, i)));
+        if (!needsNextLeaf(leaf, entryBytes)) {
+            pages.beginRewrite(path.blocks[leaf]);
+            for (int i = 0, count = path.count(leaf); i < count; i++) {
+                separator = Math.max(separator, Page.keyLength(b, Page.entry(b, p, LEAF_SLOT_BYTES, i)));
+            }
         }
         int longest = Math.max(
                 bytesFor(0, entryBytes, pageBytes), bytesFor(1, ENTRY_KEY + separator + BRANCH_SLOT_BYTES, pageBytes));
@@ -260,11 +249,20 @@ final class TreeWriter {
         int level = path.level(depth);
         int stride = Page.stride(level);
         int need = ENTRY_KEY + keyLength + valueLength + stride;
+        valueGuard = null;
+        if (needsNextLeaf(depth, need)) {
+            path.guard(depth).checkKey(index - 1); // the separator depends on it
+            int next = newPage(0, Math.max(bytesOf(depth), pageBytes));
+            UnsafeBuffer nb = pages.buffer(next);
+            int np = pages.offset(next);
+            fill(nb, np, 0, 0, Page.insert(nb, np, 0, key, keyOffset, keyLength, valueLength), word, weight);
+            link(depth, next);
+            return;
+        }
         boolean isLocal = prepareLocalInsert(depth, index, need, key, keyOffset, keyLength);
         if (!isLocal) {
             pages.beginRewrite(path.blocks[depth]);
         }
-        valueGuard = null;
         if (need > entryBytesMax(level, bytesOf(depth))) {
             resize(depth, bytesFor(level, need, pageBytes));
         }
@@ -289,6 +287,14 @@ final class TreeWriter {
                 guard.update(Page.heap(b, p), need - stride);
             }
         }
+    }
+
+    /** Whether an entry follows a full last leaf. That leaf does not change, so it need not be verified whole. */
+    private boolean needsNextLeaf(int depth, int need) {
+        return depth == path.leaf()
+                && path.isAppending()
+                && Page.free(path.buffers[depth], path.offsets[depth], LEAF_SLOT_BYTES) < need
+                && need <= entryBytesMax(0, bytesOf(depth));
     }
 
     /**

@@ -47,6 +47,56 @@ final class BatchTest {
         }
     }
 
+    /** As an apply does: a key is sought, another tree is appended to, and then the key is put. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 300, 5000})
+    void shouldKeepChecksumsRightWhateverHappensBetweenChanges(int keyCount) {
+        Random random = new Random(keyCount);
+        ModelTree appended = new ModelTree();
+        for (int step = 0; step < KEYS; step++) {
+            store.beginBatch();
+            byte[] key = key(random.nextInt(keyCount));
+            byte[] value = new byte[random.nextInt(4) == 0 ? random.nextInt(600) : 40];
+            random.nextBytes(value);
+            tree.seekForPut(new UnsafeBuffer(key), 0, key.length, slice);
+            appended.put(store.tree(1), key(step), value, random.nextBoolean());
+            if (random.nextInt(100) == 0) {
+                store.endBatch();
+            }
+            tree.putSought(new UnsafeBuffer(value), 0, value.length, true);
+            model.entries().put(key, new ModelTree.Entry(value, true));
+            switch (random.nextInt(200)) {
+                case 0 -> store.checkpoint();
+                case 1 -> store.pin().close();
+                case 2 -> store.reclaim(8);
+                case 3, 4 -> model.count(tree, key, null);
+                case 5, 6 -> appended.walk(store.tree(1).cursor(), key(step), 3);
+                case 7 ->
+                    model.entries().tailMap(key).keySet().stream()
+                            .limit(100)
+                            .toList()
+                            .forEach(next -> model.remove(tree, next));
+                default -> model.get(tree, key(random.nextInt(keyCount)));
+            }
+        }
+        appended.count(store.tree(1), key(KEYS / 2), null);
+        appended.assertSame(store.tree(1).cursor());
+        assertIntact();
+    }
+
+    @Test
+    void shouldDetectAByteThatChangesDuringTheBatchInASectorThatItHasNotUsed() {
+        putInBatch(60);
+        store.endBatch();
+        assertTrue(tree.get(new UnsafeBuffer(key(20)), 0, Integer.BYTES, slice));
+        store.beginBatch();
+        model.put(tree, key(59), new byte[59], true);
+        new UnsafeBuffer(slice.buffer()).putByte(slice.offset(), (byte) 1);
+        assertThrows(StorageException.class, () -> model.put(tree, key(21), new byte[21], true));
+        store.endBatch();
+        assertThrows(StorageException.class, store::checkpoint);
+    }
+
     /** Mostly ascending keys, between which everything happens that moves the path, freezes or verifies a page. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})

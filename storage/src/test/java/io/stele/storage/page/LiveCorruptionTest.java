@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.cursor.Cursor;
+import io.stele.storage.page.cursor.LeafLookahead;
 import io.stele.storage.page.layout.Slice;
 import java.util.List;
 import java.util.Random;
@@ -162,6 +163,9 @@ final class LiveCorruptionTest {
     private void changeNeighboursInBatch(byte[] from) {
         List<byte[]> neighbours =
                 model.entries().tailMap(from, true).keySet().stream().limit(24).toList();
+        LeafLookahead lookahead = tree.lookahead();
+        neighbours.forEach(key -> lookahead.add(new UnsafeBuffer(key), 0, key.length));
+        lookahead.load();
         store.beginBatch();
         try {
             for (byte[] key : neighbours) {

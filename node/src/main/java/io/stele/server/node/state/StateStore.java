@@ -1,5 +1,6 @@
 package io.stele.server.node.state;
 
+import io.stele.machine.ApplyBatch;
 import io.stele.machine.MachineView;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.HistoryHash;
@@ -224,6 +225,11 @@ public final class StateStore implements StateView, AutoCloseable {
         if (!isFenced()) {
             store.sharedExtents().poll();
         }
+    }
+
+    /** The batch of the current state, in which {@link #apply} is cheaper. */
+    public ApplyBatch batch() {
+        return machine.batch();
     }
 
     /** Applies the next committed entry. {@code reply} is null if no client of this member waits for it. */

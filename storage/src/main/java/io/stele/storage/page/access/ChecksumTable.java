@@ -21,9 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * always have them, so random writes all over a large store can take 1/64 of the page file. The surplus is dropped
  * after each checkpoint, and freed by the next full garbage collection.
  *
- * <p>A lookup loads the sectors and their checksums together, so that it waits for memory once. A range deletion or
- * lease revocation is one operation per 256 keys: a page that it changes repeatedly is verified once, whole, and gets
- * its checksums at the end.
+ * <p>A lookup loads the sectors and their checksums together, so that it waits for memory once.
  *
  * <p>An unreadable sector would crash the JVM through the mapping. Pages, values, free blocks and each 64 KiB of WAL
  * are therefore read once with a system call before use. An I/O error counts as a checksum failure. Unused blocks are
@@ -31,7 +29,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class ChecksumTable {
     static final int SECTOR_SHIFT = 8;
-    static final int SECTOR_BYTES = 1 << SECTOR_SHIFT;
+    public static final int SECTOR_BYTES = 1 << SECTOR_SHIFT;
 
     private final int regionShift;
     private final int regionMask;
@@ -70,6 +68,12 @@ public final class ChecksumTable {
     /** The sector checksums of the block's region, or null. */
     UnsafeBuffer sectors(int block) {
         return region(block).sectors;
+    }
+
+    /** The checksum of the sector at an offset of the block's region; 0 if it is unknown. */
+    public int sectorSum(int block, int offset) {
+        UnsafeBuffer sums = sectors(block);
+        return sums == null ? 0 : sums.getInt((offset >>> SECTOR_SHIFT) * Integer.BYTES);
     }
 
     /** Gives the block's region sector checksums if the limit allows; returns whether it has them. */

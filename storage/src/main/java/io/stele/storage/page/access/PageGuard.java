@@ -16,6 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Every sector that overlaps the header, the slots or the heap has a checksum; sectors within the gap have none. The
  * page's and its children's CRC fields are left out, because a checkpoint fills them in from another thread.
+ *
+ * <p>In a batch, a guard that has changed its page <em>holds</em> it: further visits continue the first one, and the
+ * changed sectors get their checksums when the guard leaves the page, another guard needs them, or the batch ends.
  */
 public final class PageGuard {
     private static final int CACHE_LINE_BYTES = 64;
@@ -36,6 +39,14 @@ public final class PageGuard {
 
     private long checkedHigh;
 
+    /** Likewise for the sectors whose checksums are deferred. */
+    private long deferredLow;
+
+    private long deferredHigh;
+
+    /** Whether {@link Pages} will call {@link #release} at the end of the batch. */
+    boolean isListed;
+
     /** The length of the entry verified last, as an estimate for the next one. */
     private int lastEntryBytes;
 
@@ -49,6 +60,9 @@ public final class PageGuard {
 
     /** Begins one operation's use of a page and verifies its header. Node thread. */
     public PageGuard visit(int newBlock) {
+        if (holds(newBlock)) {
+            return this;
+        }
         wrap(newBlock);
         if (pages.isRewriting(block)) {
             sums = null;
@@ -65,6 +79,7 @@ public final class PageGuard {
 
     /** Points at a page without verifying anything. */
     PageGuard wrap(int newBlock) {
+        release();
         block = newBlock;
         b = pages.buffer(block);
         p = pages.offset(block);
@@ -74,6 +89,20 @@ public final class PageGuard {
         checkedLow = 0;
         checkedHigh = 0;
         return this;
+    }
+
+    boolean holds(int page) {
+        return block == page && (deferredLow | deferredHigh) != 0;
+    }
+
+    /** Computes the deferred checksums. */
+    void release() {
+        for (; deferredLow != 0; deferredLow &= deferredLow - 1) {
+            store(p + Long.numberOfTrailingZeros(deferredLow) * SECTOR_BYTES);
+        }
+        for (; deferredHigh != 0; deferredHigh &= deferredHigh - 1) {
+            store(p + (Long.SIZE + Long.numberOfTrailingZeros(deferredHigh)) * SECTOR_BYTES);
+        }
     }
 
     boolean hasSums() {
@@ -123,7 +152,7 @@ public final class PageGuard {
      * for memory once, and not once for the key, the checksums and each further cache line.
      */
     void prefetch(int entry) {
-        if (sums == null) {
+        if (sums == null || holds(block)) {
             return;
         }
         int pageEnd = p + Page.blockCount(b, p) * pages.blockBytes(); // the next block may be unreadable
@@ -143,17 +172,23 @@ public final class PageGuard {
             return;
         }
         for (int at = offset & -SECTOR_BYTES; at < offset + length; at += SECTOR_BYTES) {
-            if (markChecked((at - p) >>> SECTOR_SHIFT)
-                    && sums.getInt(sumOffset(at)) != compute(at)
-                    && !pages.isRewriting(block)) {
-                throw pages.changed(block);
+            if (markChecked((at - p) >>> SECTOR_SHIFT) && !matches(at) && !pages.isRewriting(block)) {
+                pages.releaseGuards(block);
+                if (!matches(at)) {
+                    throw pages.changed(block);
+                }
             }
         }
     }
 
+    private boolean matches(int at) {
+        return sums.getInt(sumOffset(at)) == compute(at);
+    }
+
+    /** Defers nothing: {@link #hasSums} and the readers of frozen states rely on the result. */
     void updateAll() {
-        update(p, PAGE_HEADER_BYTES + Page.count(b, p) * stride);
-        update(Page.heap(b, p), heapBytes());
+        store(p, PAGE_HEADER_BYTES + Page.count(b, p) * stride);
+        store(Page.heap(b, p), heapBytes());
     }
 
     public void updateSlots(int from, int to) {
@@ -172,8 +207,25 @@ public final class PageGuard {
             return;
         }
         for (int at = offset & -SECTOR_BYTES; at < offset + length; at += SECTOR_BYTES) {
-            sums.putInt(sumOffset(at), compute(at));
+            int sector = (at - p) >>> SECTOR_SHIFT;
+            if (sector < 2 * Long.SIZE && pages.tryDefer(this)) {
+                markChecked(sector);
+                deferredLow |= sector < Long.SIZE ? 1L << sector : 0;
+                deferredHigh |= sector < Long.SIZE ? 0 : 1L << sector;
+            } else {
+                store(at);
+            }
         }
+    }
+
+    private void store(int offset, int length) {
+        for (int at = offset & -SECTOR_BYTES; sums != null && at < offset + length; at += SECTOR_BYTES) {
+            store(at);
+        }
+    }
+
+    private void store(int at) {
+        sums.putInt(sumOffset(at), compute(at));
     }
 
     /** Gives this page's checksums to a copy that differs in its header only, and points at the copy. */
@@ -185,7 +237,7 @@ public final class PageGuard {
             updateAll();
         } else {
             sums.putBytes(sumOffset(p), source, sourceOffset, sumOffset(pages.pageBytes(copy)));
-            update(p, PAGE_HEADER_BYTES);
+            store(p);
         }
     }
 

@@ -20,7 +20,9 @@ import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.space.BlockMap;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -37,8 +39,8 @@ public final class Pages {
     /** Longer pages are rare, and say nothing about the next one. */
     private static final int USUAL_BYTES_MAX = 32 * 1024;
 
-    /** Limits the pages whose checksums a batch defers, because every page access searches their list. */
-    private static final int BATCH_PAGES_MAX = 16;
+    /** Limits the pages that a bulk load keeps open, because every page access searches their list. */
+    private static final int OPEN_PAGES_MAX = 16;
 
     private final PageFile file;
     private final PageCachePolicy cache;
@@ -56,6 +58,9 @@ public final class Pages {
     private final Slice queuedValue = new Slice();
     /** Pages that the current operation changes freely; their sector checksums are computed when it ends. */
     private final IntArrayList rewriting = new IntArrayList();
+    /** The guards that may hold a page in this batch. */
+    private final List<PageGuard> holders = new ArrayList<>();
+
     /** One for each region, because switching buffers allocates. */
     private PageChecksum[] checksums = new PageChecksum[0];
 
@@ -72,6 +77,7 @@ public final class Pages {
     private final PageChecksum unwrittenChecksum = new PageChecksum();
     private int blockCount;
     private boolean isInBatch;
+    private boolean keepsRewrites;
     private long rewriteRound;
 
     public Pages(PageFile file, PageCachePolicy cache, VerifiedBlocks verified, ChecksumTable table, BlockMap map) {
@@ -251,9 +257,9 @@ public final class Pages {
         return !rewriting.isEmpty() && rewriting.containsInt(block);
     }
 
-    /** Updates the sector checksums of an operation's pages. A batch defers that until it ends. */
+    /** Updates the sector checksums of an operation's pages, unless they are kept open. */
     public void finishRewrites() {
-        if (!isInBatch || rewriting.size() > BATCH_PAGES_MAX) {
+        if (!keepsRewrites || rewriting.size() > OPEN_PAGES_MAX) {
             updateRewritten();
         }
     }
@@ -274,7 +280,36 @@ public final class Pages {
 
     public void endBatch() {
         isInBatch = false;
+        keepsRewrites = false;
+        while (!holders.isEmpty()) {
+            PageGuard holder = holders.remove(holders.size() - 1);
+            holder.isListed = false;
+            holder.release();
+        }
         updateRewritten();
+    }
+
+    /** For a bulk load: until the batch ends, a page that is being rewritten stays so after its operation. */
+    public void keepRewrites() {
+        keepsRewrites = isInBatch;
+    }
+
+    /** Whether the guard may defer checksums until it is released. */
+    boolean tryDefer(PageGuard holder) {
+        if (isInBatch && !holder.isListed) {
+            holder.isListed = true;
+            holders.add(holder);
+        }
+        return isInBatch;
+    }
+
+    /** Has the page's deferred checksums computed. */
+    void releaseGuards(int block) {
+        for (int i = 0; i < holders.size(); i++) {
+            if (holders.get(i).holds(block)) {
+                holders.get(i).release();
+            }
+        }
     }
 
     /** Changes whenever pages stop being rewritten. */
@@ -295,11 +330,13 @@ public final class Pages {
     }
 
     public void onCopied(int block, int copy, long epoch) {
+        releaseGuards(block);
         table.onNewPage(copy, epoch);
         guard.wrap(block).copyTo(copy);
     }
 
     public void onFreed(int block) {
+        releaseGuards(block);
         rewriting.fastUnorderedRemoveInt(block);
     }
 

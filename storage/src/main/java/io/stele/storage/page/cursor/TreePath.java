@@ -7,6 +7,8 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.layout.PageDescriptor;
 import io.stele.storage.page.layout.TreeRoot;
+import java.util.Arrays;
+import org.agrona.collections.Hashing;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -26,6 +28,10 @@ public final class TreePath {
     public final UnsafeBuffer[] buffers = new UnsafeBuffer[PageDescriptor.HEIGHT_MAX];
 
     private final PageGuard[] guards = new PageGuard[PageDescriptor.HEIGHT_MAX];
+
+    /** By block. With several, a batch can hold all leaves of a small tree, such as that of the sessions. */
+    private final PageGuard[] leafGuards;
+
     private final Pages pages;
     private final TreeRoot root;
     private int height;
@@ -37,6 +43,13 @@ public final class TreePath {
     private SearchKey appendedKey;
 
     public TreePath(Pages pages, TreeRoot root) {
+        this(pages, root, 1);
+    }
+
+    /** A writer's path, which holds up to this many leaves in a batch: a power of two. */
+    public TreePath(Pages pages, TreeRoot root, int heldLeavesMax) {
+        leafGuards = new PageGuard[heldLeavesMax];
+        Arrays.setAll(leafGuards, i -> new PageGuard(pages));
         this.pages = pages;
         this.root = root;
     }
@@ -52,6 +65,9 @@ public final class TreePath {
 
     /** The guard of a page that was visited; after a descent the leaf was. */
     public PageGuard guard(int depth) {
+        if (depth == leaf()) {
+            return leafGuards[Hashing.hash(blocks[depth], leafGuards.length - 1)];
+        }
         if (guards[depth] == null) {
             guards[depth] = new PageGuard(pages);
         }
@@ -121,6 +137,7 @@ public final class TreePath {
         if (height == 0) {
             return false;
         }
+        findLeaf(key);
         boolean found;
         try {
             found = search(key);
@@ -253,12 +270,22 @@ public final class TreePath {
         }
     }
 
+    /** Goes from the root to the key's leaf, and returns its block. Nothing is verified that was touched before. */
+    int findLeaf(SearchKey key) {
+        try {
+            for (int depth = 0; depth < leaf(); depth++) {
+                indexes[depth] = Page.searchChild(buffers[depth], offsets[depth], key);
+                enterChild(depth);
+            }
+        } catch (IndexOutOfBoundsException e) {
+            checkWhole();
+            throw e;
+        }
+        return blocks[leaf()];
+    }
+
     private boolean search(SearchKey key) {
         int leaf = leaf();
-        for (int depth = 0; depth < leaf; depth++) {
-            indexes[depth] = Page.searchChild(buffers[depth], offsets[depth], key);
-            enterChild(depth);
-        }
         guard(leaf).prefetchSlots(buffers[leaf], offsets[leaf]);
         int index = searchLeaf(buffers[leaf], offsets[leaf], key, visit(leaf));
         indexes[leaf] = index >= 0 ? index : ~index;
