@@ -39,6 +39,9 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
     /** As in etcd, the CRL file is trusted as it is: its signature and its dates are not checked. */
     boolean isRevoked(List<X509Certificate> chain) {
         List<RevocationList> lists = revocations.get();
+        if (lists.isEmpty()) {
+            return false;
+        }
         // A client need not send a revoked intermediate CA that is in the bundle.
         Stream<X509Certificate> issuers =
                 authorities.get().certificates().stream().filter(ca -> RevocationList.anyRevokes(lists, ca));
