@@ -37,6 +37,7 @@ import io.stele.server.node.snapshot.SnapshotReceiver;
 import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.file.StorageException;
+import java.util.List;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -57,6 +58,23 @@ import org.agrona.concurrent.NanoClock;
  * <p>After a cycle without work, the node sleeps until the earliest deadline of its parts, or until input arrives.
  */
 public final class NodeAgent implements Agent {
+    private interface Work {
+        /** Returns the work count. {@code isBusy}: whether an earlier phase of this cycle had work. */
+        int run(boolean isBusy, long nowNs);
+    }
+
+    private record Step(Phase phase, Work work) {}
+
+    /** A table, so that the JIT compiler takes each phase alone, and a new branch in one does not discard them all. */
+    private final List<Step> cycle = List.of(
+            new Step(Phase.RECEIVE, (isBusy, nowNs) -> receive(nowNs)),
+            new Step(Phase.REPLICATE, (isBusy, nowNs) -> replicate(nowNs)),
+            new Step(Phase.APPLY, (isBusy, nowNs) -> apply(isBusy)),
+            new Step(Phase.SUPERVISE, (isBusy, nowNs) -> supervise(nowNs)),
+            new Step(Phase.RESPOND, (isBusy, nowNs) -> respond(nowNs)),
+            new Step(Phase.CONTINUE, this::continueReads),
+            new Step(Phase.MAINTAIN, this::maintain));
+
     private final CycleTime time;
     private final long tickNs;
     private final TickSchedule ticks;
@@ -159,13 +177,14 @@ public final class NodeAgent implements Agent {
     @Override
     public int doWork() {
         try {
-            int workCount = ended(Phase.RECEIVE, receive(time.beginCycle()));
-            workCount += ended(Phase.REPLICATE, replicate(time.nanoTime()));
-            workCount += ended(Phase.APPLY, apply(workCount > 0));
-            workCount += ended(Phase.SUPERVISE, supervise(time.nanoTime()));
-            workCount += ended(Phase.RESPOND, respond(time.nanoTime()));
-            workCount += ended(Phase.CONTINUE, continueReads(workCount > 0, time.nanoTime()));
-            workCount += ended(Phase.MAINTAIN, maintain(workCount > 0, time.nanoTime()));
+            time.beginCycle();
+            int workCount = 0;
+            for (int i = 0; i < cycle.size(); i++) {
+                Step step = cycle.get(i);
+                int stepCount = step.work.run(workCount > 0, time.nanoTime());
+                diagnostics.phases().onEnded(step.phase, stepCount, time.endPhase());
+                workCount += stepCount;
+            }
             sleepNs = workCount > 0 ? 0 : untilEarliestDeadlineNs(time.nanoTime());
             waker.sleepAtMost(sleepNs);
             return workCount;
@@ -187,11 +206,6 @@ public final class NodeAgent implements Agent {
     /** A delay of 0 stands for no deadline. */
     private static long earlier(long delayNs, long otherNs) {
         return delayNs > 0 ? Math.min(delayNs, otherNs) : otherNs;
-    }
-
-    private int ended(Phase phase, int workCount) {
-        diagnostics.phases().onEnded(phase, workCount, time.endPhase());
-        return workCount;
     }
 
     private int receive(long nowNs) {
