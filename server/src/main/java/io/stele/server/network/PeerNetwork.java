@@ -37,7 +37,12 @@ public final class PeerNetwork implements AutoCloseable {
     /** @param tls null if this member has no peer certificate */
     public PeerNetwork(ServerConfig config, TlsContext tls) {
         this.config = config;
-        dialer = new PeerDialer(tls, localAddress(config.cluster()));
+        ClusterConfig cluster = config.cluster();
+        dialer = new PeerDialer(
+                tls,
+                localAddress(cluster),
+                addresses(cluster.advertisePeerUrls()),
+                addresses(cluster.listenPeerUrls()));
     }
 
     /** As in etcd, the first advertised IP address that is neither loopback nor a wildcard; null for any. */

@@ -48,7 +48,7 @@ public final class AeronPeerLink implements PeerLink {
 
     private record Peer(PeerRoute route, PeerKeys keys, KeyRenewal renewal, DatagramPeer arrivals) {}
 
-    private record Destination(long memberId, InetSocketAddress address) {}
+    private record Destination(long memberId, InetSocketAddress source, InetSocketAddress address) {}
 
     private final PeerLinkContext context;
     private final PeerCounters counters = new PeerCounters();
@@ -121,6 +121,7 @@ public final class AeronPeerLink implements PeerLink {
     public void ownAddresses(List<PeerAddress> addresses) {
         isOwnUrlSecure = addresses.stream().anyMatch(PeerAddress::isSecure);
         listeners.advertise(addresses);
+        context.dialer.onListed(addresses);
         for (Peer peer : inOrder) {
             peer.keys.onUrls(isOwnUrlSecure, peer.route.isSecure(), context.clock.nanoTime());
         }
@@ -246,14 +247,15 @@ public final class AeronPeerLink implements PeerLink {
      * until some time after the last stream on it has ended.
      */
     private void openStreams(PeerStream[] streams, InetSocketAddress place) {
-        Destination destination = new Destination(streams[0].receiver(), place);
+        InetSocketAddress source = context.dialer.sourceFor(place.getAddress());
+        Destination destination = new Destination(streams[0].receiver(), source, place);
         int attempt = unusedAttempts.computeIfAbsent(destination, none -> streamsOpened++);
         int overhead = context.dialer.hasCertificate() ? AuthenticatedDatagramDescriptor.OVERHEAD : 0;
         for (PeerStream stream : streams) {
             if (!stream.isConnected()) {
                 String channel = PeerDriver.channel(place)
                         .mtu(PeerDriver.datagramLength(context.pathMtu) - overhead)
-                        .controlEndpoint(PeerTarget.endpoint(context.dialer.sourceFor(place.getAddress())))
+                        .controlEndpoint(PeerTarget.endpoint(source))
                         .tags((long) attempt, null)
                         .alias(Long.toString(stream.receiver()))
                         .sessionId(sessions.outgoing(stream.receiver(), stream.streamKind(), attempt))

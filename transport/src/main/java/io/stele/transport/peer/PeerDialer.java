@@ -19,16 +19,23 @@ public final class PeerDialer {
 
     private final TlsContext tls;
     private final InetAddress localAddress;
+    private final SourceAddresses sources;
 
-    /** @param tls null if this member has no peer certificate */
+    /** For a caller that is no member. {@code tls} is null without a certificate. */
     public PeerDialer(TlsContext tls) {
-        this(tls, null);
+        this(tls, null, List.of(), List.of());
     }
 
-    /** @param localAddress the source address of all traffic to peers; null leaves it to the routing table */
-    public PeerDialer(TlsContext tls, InetAddress localAddress) {
+    /**
+     * For a member with these peer URLs.
+     *
+     * @param localAddress the source address of all traffic in its family; null to choose it from the URLs
+     */
+    public PeerDialer(
+            TlsContext tls, InetAddress localAddress, List<PeerAddress> advertised, List<PeerAddress> listened) {
         this.tls = tls;
         this.localAddress = localAddress;
+        sources = new SourceAddresses(advertised, listened, new SourceAddresses.HostNetwork());
     }
 
     /** The first IP literal among the URLs that is neither loopback nor a wildcard; null if there is none. */
@@ -40,12 +47,24 @@ public final class PeerDialer {
                 .orElse(null);
     }
 
-    /** The address to bind for traffic to a destination, with any port. */
+    /** The member list has this member at these URLs. */
+    void onListed(List<PeerAddress> urls) {
+        sources.onListed(urls);
+    }
+
+    /** The address to bind for traffic to a destination, with any port. Blocks to resolve this member's host names. */
+    public InetSocketAddress resolveSourceFor(InetAddress destination) {
+        sources.resolve();
+        return sourceFor(destination);
+    }
+
+    /** Like {@link #resolveSourceFor}, by the latest lookup. Does not block. */
     InetSocketAddress sourceFor(InetAddress destination) {
         boolean isIpv6 = destination instanceof Inet6Address;
-        return localAddress != null && (localAddress instanceof Inet6Address) == isIpv6
-                ? new InetSocketAddress(localAddress, 0)
-                : new InetSocketAddress(isIpv6 ? "::" : "0.0.0.0", 0);
+        InetAddress source = localAddress != null && (localAddress instanceof Inet6Address) == isIpv6
+                ? localAddress
+                : sources.choose(destination);
+        return source == null ? new InetSocketAddress(isIpv6 ? "::" : "0.0.0.0", 0) : new InetSocketAddress(source, 0);
     }
 
     /** Connects to the first of the URL's addresses that works, with TLS if it is https. Reads time out too. */
@@ -100,8 +119,9 @@ public final class PeerDialer {
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(timeoutMs);
-            if (localAddress != null) {
-                socket.bind(sourceFor(address.getAddress()));
+            InetSocketAddress source = resolveSourceFor(address.getAddress());
+            if (!source.getAddress().isAnyLocalAddress()) {
+                socket.bind(source);
             }
             socket.connect(address, timeoutMs);
             return socket;

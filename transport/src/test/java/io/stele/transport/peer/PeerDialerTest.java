@@ -19,7 +19,7 @@ class PeerDialerTest {
     @EnabledOnOs(OS.LINUX) // for a second loopback address
     void shouldDialFromItsLocalAddress() throws IOException {
         InetAddress local = InetAddress.getByName("127.0.0.2");
-        PeerDialer dialer = new PeerDialer(null, local);
+        PeerDialer dialer = new PeerDialer(null, local, List.of(), List.of());
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0]);
                 Socket socket = dialer.connect(new PeerAddress("127.0.0.1", server.getLocalPort()), 60_000)) {
             assertEquals(local, socket.getLocalAddress());
