@@ -100,9 +100,6 @@ final class DatagramFilter {
                 return;
             }
         }
-        for (DatagramPeer peer : layer.peers()) { // only its key tells whose it is
-            peer.keys().onRejectedDatagram();
-        }
         layer.refuse(PeerRefusal.UNAUTHENTIC_DATAGRAM, source);
     }
 
@@ -150,7 +147,6 @@ final class DatagramFilter {
                 onUnauthenticated(AeronFrames.streamKind(buffer, at), sessionId);
                 return peer;
             }
-            peer.keys().onRejectedDatagram();
             refusal = PeerRefusal.UNAUTHENTIC_DATAGRAM;
         }
         layer.refuse(refusal, source);

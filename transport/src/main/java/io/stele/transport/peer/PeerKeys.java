@@ -76,6 +76,7 @@ final class PeerKeys {
     private boolean isSwitching;
     private long switchDeadlineNs;
     private boolean isOutOfSync;
+    private boolean isUnanswered;
     private long unauthenticatedUntilNs;
 
     /** The sessions and those that were added, newest first. */
@@ -83,7 +84,6 @@ final class PeerKeys {
 
     private volatile boolean offersDatagramAuthentication;
     private volatile boolean allowsUnauthenticatedDatagrams;
-    private volatile boolean hasRejectedDatagram;
     private volatile boolean hasUnauthenticatedBytes;
     private boolean mayEncryptDatagrams;
 
@@ -186,17 +186,9 @@ final class PeerKeys {
         return offersDatagramAuthentication && !allowsUnauthenticatedDatagrams && !hasUnauthenticatedBytes;
     }
 
-    /** Any thread. A datagram in the peer's name had no valid tag: the peer may have restarted without keys. */
-    void onRejectedDatagram() {
-        hasRejectedDatagram = true;
-    }
-
-    /** Rejected datagrams prompt an exchange only while the peer is not connected, since any host can send them. */
+    /** A peer that is not connected may have restarted without keys, and a firewall may keep it from dialling. */
     void onConnection(boolean isConnected, long nowNs) {
-        if (hasRejectedDatagram) {
-            hasRejectedDatagram = false;
-            isOutOfSync |= !isConnected && hasNoKeysNewerThan(UNKNOWN_KEY_PATIENCE_NS, nowNs);
-        }
+        isUnanswered = !isConnected && hasNoKeysNewerThan(UNKNOWN_KEY_PATIENCE_NS, nowNs);
     }
 
     boolean hasAdded() {
@@ -213,6 +205,7 @@ final class PeerKeys {
             sessions.add(0, keys);
             hasExchanged = true;
             isOutOfSync = false;
+            isUnanswered = false;
         }
         for (int i = sessions.size() - 1; i >= 0; i--) {
             if (sessions.get(i).isExpired(nowNs)) {
@@ -317,6 +310,7 @@ final class PeerKeys {
         SessionKeys keys = forSending();
         return keys == null
                 || isOutOfSync
+                || isUnanswered
                 || acceptsEncryptedDatagrams() != keys.own().acceptsEncryptedDatagrams()
                 || keys.needsRekey(nowNs, rekeyAgeNs)
                 || (offersDatagramAuthentication && !keys.own().offersDatagramAuthentication());

@@ -232,7 +232,6 @@ public final class SimEncryption {
                     .noneMatch(keys -> sent.isEncrypted
                             ? keys.decrypt(arrived, 0, length, piece.byteArray())
                             : keys.verify(FLOW_STREAM, arrived, 0, length))) {
-                peer.keys.onRejectedDatagram();
                 peer.keys.onConnection(false, clock.nanoTime());
                 return;
             }
