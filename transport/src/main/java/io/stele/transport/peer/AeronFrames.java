@@ -29,7 +29,7 @@ final class AeronFrames {
     private AeronFrames() {}
 
     /**
-     * The length of the next packet for Aeron: a setup, a heartbeat, or adjacent frames of one term. 0 if the bytes are
+     * The length of the next packet: a setup, a probe, a heartbeat, or adjacent frames of one term. 0 if the bytes are
      * none of these.
      */
     static int packetLength(DirectBuffer buffer, int at, int end) {
@@ -43,7 +43,10 @@ final class AeronFrames {
         if (isSetup(buffer, at)) {
             return end - at < SetupFlyweight.HEADER_LENGTH ? 0 : SetupFlyweight.HEADER_LENGTH;
         }
-        int termOffset = field(buffer, at, TERM_OFFSET_FIELD_OFFSET);
+        if (LinkFrameDescriptor.is(LinkFrameDescriptor.PROBE, buffer, at, end)) {
+            return streamKind == StreamKind.BULK ? LinkFrameDescriptor.LENGTH : 0;
+        }
+        int termOffset = termOffset(buffer, at);
         int freeBytes = PeerDriver.termLength(streamKind) - termOffset;
         if (termOffset < 0 || termOffset % FRAME_ALIGNMENT != 0 || freeBytes <= 0) {
             return 0;
@@ -98,6 +101,15 @@ final class AeronFrames {
         return type(buffer, at) == HDR_TYPE_SETUP;
     }
 
+    static int termOffset(DirectBuffer buffer, int at) {
+        return field(buffer, at, TERM_OFFSET_FIELD_OFFSET);
+    }
+
+    /** Whether a packet that Aeron sends has bytes of its stream. */
+    static boolean hasData(DirectBuffer packet) {
+        return type(packet, 0) == HDR_TYPE_PAD || (type(packet, 0) == HDR_TYPE_DATA && !isHeartbeat(packet));
+    }
+
     /** Setups and data frames have their session and stream in the same place. */
     static int sessionId(DirectBuffer buffer, int at) {
         return field(buffer, at, SESSION_ID_FIELD_OFFSET);
@@ -108,7 +120,7 @@ final class AeronFrames {
         return PeerDriver.streamKind(field(buffer, at, STREAM_ID_FIELD_OFFSET));
     }
 
-    private static int type(DirectBuffer buffer, int at) {
+    static int type(DirectBuffer buffer, int at) {
         return buffer.getShort(at + TYPE_FIELD_OFFSET, LITTLE_ENDIAN);
     }
 

@@ -38,6 +38,8 @@ final class DatagramLayer {
     private final Runnable onSetup;
     private final DatagramFilter filter;
     private final List<PeerSendEndpoint> senders = new ArrayList<>();
+    private final List<PeerReceiveEndpoint> listeners = new ArrayList<>();
+    private final NakTimer nakTimer = new NakTimer();
     private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
             new ManyToOneConcurrentArrayQueue<>(ABSENCES_MAX);
     private volatile DatagramPeer[] peers = {};
@@ -117,8 +119,32 @@ final class DatagramLayer {
         senders.add(sender);
     }
 
+    void add(PeerReceiveEndpoint listener) {
+        listeners.add(listener);
+    }
+
     void remove(PeerSendEndpoint sender) {
         senders.remove(sender);
+    }
+
+    void remove(PeerReceiveEndpoint listener) {
+        listeners.remove(listener);
+    }
+
+    NakTimer nakTimer() {
+        return nakTimer;
+    }
+
+    /** Oldest first. */
+    List<PeerSendEndpoint> senders() {
+        return senders;
+    }
+
+    /** This member does not know to which of its sockets the peer sends, so each one knocks. */
+    void knock(InetSocketAddress destination, DatagramCounts counts) {
+        for (PeerReceiveEndpoint listener : listeners) {
+            counts.onSendCall(Knock.send(listener.receiveDatagramChannel(), destination) ? 1 : 0);
+        }
     }
 
     /** Whether a status message will travel with the streams to the process that has these keys. */
@@ -151,6 +177,12 @@ final class DatagramLayer {
         dueNs = cycleNs + SLEEP_NS_MAX;
         boolean isBusy = driver.invoke() > 0 || hasReceived; // Aeron does not count the packets that it was handed
         hasReceived = false;
+        for (int i = 0; i < listeners.size(); i++) {
+            listeners.get(i).sendEchoes();
+        }
+        long nakDelayNs = nakTimer.endCycle(cycleNs);
+        runWithin(nakDelayNs);
+        isBusy |= nakDelayNs == 0;
         for (int i = 0; i < senders.size(); i++) {
             isBusy |= !senders.get(i).drain();
         }

@@ -115,6 +115,7 @@ final class PeerDriver implements AutoCloseable {
         try {
             driver = MediaDriver.launch(driverContext(context, errorHandler)
                     .epochClock(clock)
+                    .unicastFeedbackDelayGenerator(layer.nakTimer())
                     .receiveChannelEndpointSupplier((channel, dispatcher, status, own) ->
                             new PeerReceiveEndpoint(channel, dispatcher, status, own, wildcards, layer))
                     .sendChannelEndpointSupplier(

@@ -10,7 +10,9 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.exceptions.AeronException;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.ErrorFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import io.aeron.status.ChannelEndpointStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,10 +20,13 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -42,6 +47,9 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
 
     private static final int REPLY_STREAM_OFFSET = 12;
 
+    /** Far more than the live streams. At the limit all are forgotten, which a sender takes for one loss. */
+    private static final int BULK_RECEIVERS_MAX = 1024;
+
     private final Map<Integer, DatagramChannel> wildcards;
     private final DatagramLayer layer;
     private final DriverSockets.Socket reads = new DriverSockets.Socket();
@@ -52,6 +60,13 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     private final DataHeaderFlyweight data = new DataHeaderFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
     private final DatagramFilter.Sink sink = this::onPacket;
+    private final StatusMessageFlyweight status = new StatusMessageFlyweight();
+    private final ErrorFlyweight error = new ErrorFlyweight();
+
+    /** By session ID, for the streams that have had a probe. */
+    private final Int2ObjectHashMap<BulkReceiver> bulkReceivers = new Int2ObjectHashMap<>();
+
+    private final List<BulkReceiver> probed = new ArrayList<>();
 
     /** @param wildcards the driver's wildcard sockets by port */
     PeerReceiveEndpoint(
@@ -90,6 +105,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         receiveDatagramChannel = socket;
         layer.offload().coalesce(socket); // if it is refused, each read returns one datagram
         layer.sockets().add(socket, reads);
+        layer.add(this);
     }
 
     /** The port is shared only for the moment of binding, so other processes still find it taken. */
@@ -133,12 +149,41 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         if (AeronFrames.isSetup(packet, 0)) {
             setup.wrap(packet);
             onSetupMessage(setup, packet, length, source, 0);
+        } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.PROBE, packet, 0, length)) {
+            onProbe(packet, source);
         } else {
             data.wrap(packet);
             onDataPacket(data, packet, length, source, 0);
-            if (!DataHeaderFlyweight.isHeartbeat(packet, length)) {
+            boolean isHeartbeat = DataHeaderFlyweight.isHeartbeat(packet, length);
+            BulkReceiver bulk = bulkReceivers.get(data.sessionId());
+            if (bulk != null) {
+                bulk.onData(data, isHeartbeat ? 0 : length, source);
+            }
+            if (!isHeartbeat) {
                 layer.onNews();
             }
+        }
+    }
+
+    private void onProbe(UnsafeBuffer probe, InetSocketAddress source) {
+        int sessionId = AeronFrames.sessionId(probe, 0);
+        BulkReceiver bulk = bulkReceivers.get(sessionId);
+        if (bulk == null) {
+            if (bulkReceivers.size() >= BULK_RECEIVERS_MAX) {
+                bulkReceivers.clear();
+            }
+            bulk = new BulkReceiver(sessionId, this::sendReply);
+            bulkReceivers.put(sessionId, bulk);
+        }
+        if (bulk.onProbe(probe, source)) {
+            probed.add(bulk);
+        }
+    }
+
+    /** Follows each duty cycle. */
+    void sendEchoes() {
+        while (!probed.isEmpty()) {
+            probed.remove(probed.size() - 1).sendEcho();
         }
     }
 
@@ -148,12 +193,40 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         reply.wrap(buffer, buffer.position(), length);
         int sessionId = reply.getInt(REPLY_SESSION_OFFSET, ByteOrder.LITTLE_ENDIAN);
         StreamKind streamKind = PeerDriver.streamKind(reply.getInt(REPLY_STREAM_OFFSET, ByteOrder.LITTLE_ENDIAN));
+        if (AeronFrames.type(reply, 0) == HeaderFlyweight.HDR_TYPE_ERR) {
+            error.wrap(reply);
+            error.receiverId(LinkFrameDescriptor.echoingReceiverId(error.receiverId()));
+        } else if (AeronFrames.type(reply, 0) == HeaderFlyweight.HDR_TYPE_SM) {
+            status.wrap(reply);
+            status.receiverId(LinkFrameDescriptor.echoingReceiverId(status.receiverId()));
+            if (streamKind == StreamKind.URGENT) {
+                requestKnocks(sessionId, destination);
+            }
+        }
         SessionKeys established = layer.filter().establishedKeys(sessionId);
         if (established != null
                 && AeronFrames.isPlainStatus(reply, 0, length)
                 && layer.deferStatus(established, streamKind, reply)) {
             return length;
         }
+        return sendReply(buffer, streamKind, sessionId, destination) ? length : 0;
+    }
+
+    /** For each socket that gets no answer from the sender of an URGENT stream. */
+    private void requestKnocks(int sessionId, InetSocketAddress destination) {
+        DatagramPeer peer = layer.senderOf(StreamKind.URGENT, sessionId);
+        for (int i = 0; peer != null && i < layer.senders().size(); i++) {
+            PeerSendEndpoint sender = layer.senders().get(i);
+            if (sender.isUnansweredBy(peer.memberId())) {
+                ByteBuffer request = ByteBuffer.allocate(LinkFrameDescriptor.LENGTH);
+                Knock.writeRequest(new UnsafeBuffer(request), sessionId, sender.localAddress());
+                sendReply(request, StreamKind.URGENT, sessionId, destination);
+            }
+        }
+    }
+
+    private boolean sendReply(ByteBuffer buffer, StreamKind streamKind, int sessionId, InetSocketAddress destination) {
+        int length = buffer.remaining();
         DatagramPeer peer = layer.senderOf(streamKind, sessionId);
         DatagramKeys keys = layer.filter().replyKeys(sessionId);
         if (keys != null) {
@@ -164,11 +237,12 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         if (peer != null) {
             peer.counts().onSendCall(isSent ? 1 : 0);
         }
-        return isSent ? length : 0;
+        return isSent;
     }
 
     @Override
     public void close() {
+        layer.remove(this);
         reads.end();
         super.close();
     }

@@ -10,6 +10,7 @@ import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,6 +52,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private final UnsafeBuffer packet = new UnsafeBuffer(0, 0);
     private final DriverSockets.Socket reads = new DriverSockets.Socket();
     private final NanoClock clock;
+    private final int mtu;
     private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
     private final List<NetworkPublication> publications = new ArrayList<>();
 
@@ -58,6 +60,14 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private DriverConductorProxy conductor;
 
     private boolean hasSent;
+
+    /** Null while the socket has no BULK stream. It never has two. */
+    private NetworkPublication bulkPublication;
+
+    /** Null unless the receiver echoes probes. Releases up to 0.6.0 do not, and get Aeron's fixed window. */
+    private BulkSender bulk;
+
+    private long bulkReceiverId;
 
     /** The boot ID of the process that last replied; 0 if the reply had no tag. */
     private long replierBootId;
@@ -71,7 +81,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         peer = layer.peer(Long.parseLong(channel.channelUri().get(CommonContext.ALIAS_PARAM_NAME)));
         clock = context.senderCachedNanoClock();
         repliedNs = clock.nanoTime() - SILENCE_NS;
-        int mtu = (int) SystemUtil.parseSize("mtu", channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME));
+        mtu = (int) SystemUtil.parseSize("mtu", channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME));
         writer = new DatagramWriter(new Socket(), mtu, peer.counts(), clock);
         bundle = new DatagramBundle(mtu, this::sendEncrypted);
     }
@@ -87,13 +97,22 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     public void registerForSend(NetworkPublication publication) {
         super.registerForSend(publication);
         publications.add(publication);
+        if (publication.streamId() == PeerDriver.streamId(StreamKind.BULK)) {
+            bulkPublication = publication;
+        }
     }
 
     /** Follows a duty cycle, which sends one datagram of each stream, and sends the rest. False if some remain. */
     boolean drain() {
         boolean isDrained = true;
+        if (bulk != null) {
+            resend();
+        }
         for (int i = 0; hasSent && i < publications.size(); i++) {
             isDrained &= PublicationSender.drain(publications.get(i), clock.nanoTime());
+        }
+        if (bulk != null && !isSilent()) { // a silent peer may return as a release that refuses probes
+            layer.runWithin(bulk.endCycle(clock.nanoTime()));
         }
         hasSent = false;
         bundle.flush(clock.nanoTime());
@@ -101,9 +120,25 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         return isDrained;
     }
 
+    private void resend() {
+        try {
+            bulk.resend();
+        } catch (RuntimeException e) { // as in Aeron's own duty cycle: a stray NAK may point into a frame
+            errorHandler.onError(e);
+        }
+    }
+
+    private boolean isBulk(int sessionId) {
+        return bulkPublication != null && bulkPublication.sessionId() == sessionId;
+    }
+
     @Override
     public void unregisterForSend(NetworkPublication publication) {
         publications.remove(publication);
+        if (isBulk(publication.sessionId())) {
+            bulkPublication = null;
+            bulk = null;
+        }
         writer.release();
         super.unregisterForSend(publication);
     }
@@ -118,6 +153,16 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
 
     @Override
     public int send(ByteBuffer buffer) {
+        int length = buffer.remaining();
+        packet.wrap(buffer, buffer.position(), length);
+        boolean isPaced = bulk != null && AeronFrames.hasData(packet) && isBulk(AeronFrames.sessionId(packet, 0));
+        boolean isTaken =
+                isPaced ? bulk.send(buffer, AeronFrames.termOffset(packet, 0), clock.nanoTime()) : transmit(buffer);
+        return isTaken ? length : 0;
+    }
+
+    /** False if the packet is to be offered again. */
+    private boolean transmit(ByteBuffer buffer) {
         int at = buffer.position();
         int length = buffer.remaining();
         if (isEncrypted()) {
@@ -126,21 +171,21 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
                             && bundle.defer(AeronFrames.streamKind(packet, 0), packet, clock.nanoTime()))
                     || bundle.add(packet);
             hasSent |= isTaken;
-            return isTaken ? length : 0;
+            return isTaken;
         }
         SessionKeys keys = sendingKeys();
         DatagramKeys tagging = keys == null ? null : keys.datagrams();
         if (keys == null && !peer.keys().allowsUnauthenticatedDatagrams()) {
-            return length; // lost, as it would be at the peer
+            return true; // lost, as it would be at the peer
         }
         if (!writer.send(buffer, at, length, tagging)) {
-            return 0;
+            return false;
         }
         hasSent = true;
         if (keys != null && isSilent()) {
             sendCopies(buffer, at, length, keys, false);
         }
-        return length;
+        return true;
     }
 
     private boolean sendEncrypted(ByteBuffer payload, int at, int length) {
@@ -163,6 +208,14 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
 
     private boolean isSilent() {
         return clock.nanoTime() - repliedNs >= SILENCE_NS;
+    }
+
+    boolean isUnansweredBy(long memberId) {
+        return peer.memberId() == memberId && isSilent() && sendDatagramChannel.isOpen();
+    }
+
+    InetSocketAddress localAddress() {
+        return (InetSocketAddress) sendDatagramChannel.socket().getLocalSocketAddress();
     }
 
     private SessionKeys sendingKeys() {
@@ -224,7 +277,22 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             InetSocketAddress source,
             DriverConductorProxy proxy) {
         conductor = proxy;
+        if (isBulk(status.sessionId()) && status.receiverId() != bulkReceiverId) {
+            bulkReceiverId = status.receiverId();
+            bulk = LinkFrameDescriptor.isEchoing(bulkReceiverId)
+                    ? new BulkSender(status.sessionId(), mtu, bulkPublication, this::transmit, clock.nanoTime())
+                    : null;
+        }
         super.onStatusMessage(status, buffer, length, source, proxy);
+    }
+
+    @Override
+    public void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
+        if (bulk != null && isBulk(nak.sessionId())) {
+            bulk.onNak(nak.termId(), nak.termOffset(), nak.length());
+        } else {
+            super.onNakMessage(nak, buffer, length, source);
+        }
     }
 
     @Override
@@ -235,15 +303,28 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             if (source != null && unwrap(buffer)) {
                 repliedNs = clock.nanoTime();
                 peer.counts().onReceiveCall(1);
-                return source;
+                onReply(buffer.position());
+                return source; // Aeron ignores the link's own frames
             }
             layer.onIdleRead();
             if (source == null) {
                 break;
             }
-            layer.refuse(PeerRefusal.UNAUTHENTIC_DATAGRAM, source);
+            if (!Knock.is(reply, buffer.position())) {
+                layer.refuse(PeerRefusal.UNAUTHENTIC_DATAGRAM, source);
+            }
         }
         return null;
+    }
+
+    private void onReply(int length) {
+        int sessionId = AeronFrames.sessionId(reply, 0);
+        if (LinkFrameDescriptor.is(LinkFrameDescriptor.ECHO, reply, 0, length) && bulk != null && isBulk(sessionId)) {
+            bulk.onEcho(reply, clock.nanoTime());
+        } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.KNOCK_REQUEST, reply, 0, length)
+                && publications.stream().anyMatch(publication -> publication.sessionId() == sessionId)) {
+            Knock.destinations(reply, connectAddress.getAddress()).forEach(to -> layer.knock(to, peer.counts()));
+        }
     }
 
     /** Leaves Aeron's datagram before the buffer's position; false if it is rejected. */
@@ -257,7 +338,9 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         if (keys != null) {
             buffer.position(length);
             replierBootId = keys.peer().bootId();
-        } else if (!hasTrailer && peer.keys().allowsUnauthenticatedDatagrams()) {
+        } else if (!hasTrailer
+                && !Knock.is(reply, buffer.position())
+                && peer.keys().allowsUnauthenticatedDatagrams()) {
             replierBootId = 0;
         } else {
             return false;

@@ -3,12 +3,12 @@ package io.stele.server.node.snapshot;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Congestion control for one snapshot transfer: how many bytes may be unacknowledged.
+ * How many bytes of one snapshot transfer may be unacknowledged.
  *
- * <p>The peer link has none, and appends and heartbeats share its path. So the window follows the queueing delay, which
- * is a chunk's round trip minus the shortest one seen. After each window of acknowledgements it grows if the average
- * delay was well below the target, and shrinks if it was above. The slowest of network and receiver then stays busy
- * behind a short queue.
+ * <p>Appends wait behind the chunks, in the stream and on the path, and the peer link slows down only when a queue
+ * overflows. So this window follows the queueing delay, which is a chunk's round trip minus the shortest one seen.
+ * After each window of acknowledgements it grows if the average delay was well below the target, and shrinks if it was
+ * above. The slowest of network and receiver then stays busy behind a short queue.
  */
 final class SnapshotWindow {
     static final int BYTES_MIN = 32 * 1024;

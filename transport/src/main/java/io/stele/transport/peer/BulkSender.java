@@ -1,0 +1,165 @@
+package io.stele.transport.peer;
+
+import static io.aeron.logbuffer.FrameDescriptor.FRAME_ALIGNMENT;
+import static io.stele.transport.peer.LinkFrameDescriptor.RECEIVED_OFFSET;
+import static io.stele.transport.peer.LinkFrameDescriptor.SENT_OFFSET;
+import static io.stele.transport.peer.LinkFrameDescriptor.TIME_OFFSET;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.aeron.driver.RetransmitSender;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Decides when the data of one BULK stream leaves for one {@link BulkReceiver}. It spreads the {@link CongestionWindow}
+ * over a round trip, so that a burst does not overflow a short queue. Retransmissions go first, and probes follow the
+ * data. Used by the driver's thread only, which supplies the time.
+ */
+final class BulkSender {
+    static final long NO_DEADLINE = Long.MAX_VALUE;
+
+    private static final int TERM_LENGTH = PeerDriver.termLength(StreamKind.BULK);
+
+    /** The resolution of a sleep. The datagrams of one step leave as a batch. */
+    private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** A sleep of one step ends within the next. */
+    private static final int BURST_STEPS_MAX = 2;
+
+    private static final int PROBES_PER_WINDOW = 8;
+
+    /** The interval of Aeron's heartbeats. */
+    private static final long PROBE_TIMEOUT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final int sessionId;
+    private final RetransmitSender publication;
+    private final Predicate<ByteBuffer> socket;
+    private final RoundTrips roundTrips = new RoundTrips();
+    private final CongestionWindow window;
+    private final Retransmissions retransmissions = new Retransmissions();
+    private final ByteBuffer probe = ByteBuffer.allocate(LinkFrameDescriptor.LENGTH);
+    private final UnsafeBuffer probeView = new UnsafeBuffer(probe);
+
+    private double creditBytes;
+    private long creditedNs;
+    private boolean awaitsCredit;
+    private boolean isResending;
+
+    /** The term offset of the last packet that was not taken. */
+    private int refusedOffset;
+
+    // The count of bytes sent at the last probe, and at the last retransmission.
+    private long probedAt;
+    private long resentAt;
+
+    private long probedNs;
+    private long probeTimeoutNs = RoundTrips.TARGET_NS;
+
+    /**
+     * @param publication offers the packets of a range to {@link #send}, until one is not taken
+     * @param socket sends a packet; false if it is to be offered again
+     */
+    BulkSender(
+            int sessionId, int datagramLength, RetransmitSender publication, Predicate<ByteBuffer> socket, long nowNs) {
+        this.sessionId = sessionId;
+        this.publication = publication;
+        this.socket = socket;
+        window = new CongestionWindow(datagramLength, roundTrips);
+        creditedNs = nowNs - BURST_STEPS_MAX * STEP_NS;
+    }
+
+    /** Sends a packet of data; false if it is to be offered again. */
+    boolean send(ByteBuffer packet, int termOffset, long nowNs) {
+        int length = packet.remaining();
+        if ((isResending || !retransmissions.hasWaiting()) && hasCapacity(nowNs) && socket.test(packet)) {
+            window.onSent(length);
+            creditBytes -= length;
+            return true;
+        }
+        refusedOffset = termOffset;
+        return false;
+    }
+
+    private boolean hasCapacity(long nowNs) {
+        if (nowNs - creditedNs >= STEP_NS) {
+            // A policer drops without a delay, so on a short path only the pace can keep a small window below its rate.
+            double bytesPerNs = (double) window.bytes() / Math.max(roundTrips.baseNs(), RoundTrips.TARGET_NS);
+            creditBytes =
+                    Math.min(creditBytes + bytesPerNs * (nowNs - creditedNs), bytesPerNs * BURST_STEPS_MAX * STEP_NS);
+            creditedNs = nowNs;
+        }
+        if (creditBytes > 0 && !window.isFull()) {
+            return true;
+        }
+        awaitsCredit = !window.isFull();
+        window.onLimited();
+        return false;
+    }
+
+    /** Like Aeron, ignores a NAK that names no place in a term. */
+    void onNak(int termId, int termOffset, int length) {
+        if (termOffset >= 0 && termOffset < TERM_LENGTH && termOffset % FRAME_ALIGNMENT == 0 && length > 0) {
+            long from = (long) termId * TERM_LENGTH + termOffset;
+            retransmissions.onNak(from, from + (Math.min(length, TERM_LENGTH - termOffset) & -FRAME_ALIGNMENT));
+        }
+    }
+
+    void onEcho(DirectBuffer echo, long nowNs) {
+        long sentBefore = echo.getLong(SENT_OFFSET, LITTLE_ENDIAN);
+        long roundTripNs = nowNs - echo.getLong(TIME_OFFSET, LITTLE_ENDIAN);
+        if (window.onEcho(sentBefore, echo.getLong(RECEIVED_OFFSET, LITTLE_ENDIAN), roundTripNs, nowNs)) {
+            retransmissions.onEcho(sentBefore);
+            probeTimeoutNs = Math.min(roundTripNs, PROBE_TIMEOUT_NS_MAX) + RoundTrips.TARGET_NS;
+        }
+    }
+
+    /** Sends the waiting retransmissions that the window admits. New data may follow. */
+    void resend() {
+        while (retransmissions.hasWaiting()) {
+            Retransmissions.Range range = retransmissions.first();
+            int termOffset = Math.floorMod(range.from(), TERM_LENGTH);
+            refusedOffset = -1;
+            isResending = true;
+            try {
+                int termId = (int) Math.floorDiv(range.from(), TERM_LENGTH);
+                publication.resend(termId, termOffset, (int) (range.to() - range.from()));
+            } finally { // a NAK that makes Aeron throw must not hold up the stream
+                isResending = false;
+                long upTo = refusedOffset < 0 ? range.to() : range.from() + refusedOffset - termOffset;
+                retransmissions.onResent(upTo, window.sent());
+            }
+            if (refusedOffset >= 0) {
+                return;
+            }
+            resentAt = window.sent();
+        }
+    }
+
+    /** Follows the data of a duty cycle, and sends a probe if one is due. Returns the time until the next deadline. */
+    long endCycle(long nowNs) {
+        int spacing = Math.min(window.bytes(), PeerDriver.WINDOW_MAX) / PROBES_PER_WINDOW;
+        if (window.sent() - probedAt >= (probedAt == 0 ? 1 : spacing) || resentAt > probedAt) {
+            sendProbe(nowNs);
+        } else if (probedAt > window.echoed() && nowNs - probedNs >= probeTimeoutNs) {
+            sendProbe(nowNs);
+            probeTimeoutNs = Math.min(2 * probeTimeoutNs, PROBE_TIMEOUT_NS_MAX);
+        }
+        long delayNs = awaitsCredit ? creditedNs + STEP_NS - nowNs : NO_DEADLINE;
+        awaitsCredit = false;
+        return probedAt > window.echoed() ? Math.min(delayNs, probedNs + probeTimeoutNs - nowNs) : delayNs;
+    }
+
+    private void sendProbe(long nowNs) {
+        LinkFrameDescriptor.begin(probeView, LinkFrameDescriptor.PROBE, StreamKind.BULK, sessionId);
+        probeView.putLong(TIME_OFFSET, nowNs, LITTLE_ENDIAN);
+        probeView.putLong(SENT_OFFSET, window.sent(), LITTLE_ENDIAN);
+        probedAt = window.sent();
+        probedNs = nowNs;
+        if (!socket.test(probe.clear())) {
+            probeTimeoutNs = RoundTrips.TARGET_NS;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.stele.transport.peer;
+
+/**
+ * How many bytes of one stream may be on the path, retransmissions included. The caller supplies the time.
+ *
+ * <p>As in Aeron's {@code CubicCongestionControl}, congestion takes a fifth off the window. That class takes every gap
+ * for congestion, and so nearly stops under random loss. Here loss is congestion if the path has a standing queue, or
+ * if it exceeds {@link #RANDOM_LOSS_MAX}, as at a policer or a very short queue.
+ *
+ * <p>The window grows only while it holds data back: by one datagram per round trip and, while nothing queues, by
+ * {@link #GROWTH}. Until the first congestion it doubles instead.
+ */
+final class CongestionWindow {
+    /** Aeron's default window. */
+    static final int BYTES_INITIAL = 128 * 1024;
+
+    /** Beyond the receiver's window, this one only raises the pace. */
+    static final int BYTES_MAX = 64 * PeerDriver.WINDOW_MAX;
+
+    private static final int DATAGRAMS_MIN = 2;
+    private static final double DECREASE = 0.2;
+    private static final double DECREASE_MAX = 0.5;
+    private static final double GROWTH = 1.0 / 16;
+    private static final double RANDOM_LOSS_MAX = 1.0 / 16;
+
+    /** Random loss may by chance run this far ahead of its share. */
+    private static final int EXCESS_DATAGRAMS_MAX = 8;
+
+    private final int datagramLength;
+    private final RoundTrips roundTrips;
+    private double bytes = BYTES_INITIAL;
+    private double excessLoss;
+    private long receivedBytes;
+
+    // The count of bytes sent: now, at the last echoed probe, when data was last held back, and at the last decrease.
+    private long sent;
+    private long echoed;
+    private long limitedAt = -1;
+    private long decreasedAt;
+
+    CongestionWindow(int datagramLength, RoundTrips roundTrips) {
+        this.datagramLength = datagramLength;
+        this.roundTrips = roundTrips;
+    }
+
+    int bytes() {
+        return (int) bytes;
+    }
+
+    long sent() {
+        return sent;
+    }
+
+    /** So many of the bytes sent have arrived or are lost. */
+    long echoed() {
+        return echoed;
+    }
+
+    boolean isFull() {
+        return sent - echoed >= bytes;
+    }
+
+    void onSent(int length) {
+        sent += length;
+    }
+
+    /** The window, or the pace that follows from it, has held data back. */
+    void onLimited() {
+        limitedAt = sent;
+    }
+
+    /** Takes the counts of an echo. Returns false if it is out of order, or of no probe of this stream. */
+    boolean onEcho(long sentBefore, long receivedBefore, long roundTripNs, long nowNs) {
+        if (sentBefore <= echoed || sentBefore > sent || roundTripNs < 0) {
+            return false;
+        }
+        boolean wasLimited = limitedAt >= echoed;
+        roundTrips.add(roundTripNs, wasLimited, nowNs);
+        // The receiver counts from the first probe on, and bytes sent before a decrease say nothing about its effect.
+        if (echoed > 0 && echoed >= decreasedAt) {
+            adjust(sentBefore - echoed, Math.max(0, receivedBefore - receivedBytes), wasLimited, nowNs);
+        }
+        echoed = sentBefore;
+        receivedBytes = receivedBefore;
+        return true;
+    }
+
+    private void adjust(long offered, long arrived, boolean wasLimited, long nowNs) {
+        long lost = offered - arrived; // negative if an earlier probe has overtaken data
+        excessLoss = Math.max(0, excessLoss + lost - offered * RANDOM_LOSS_MAX);
+        if (excessLoss > EXCESS_DATAGRAMS_MAX * datagramLength || (lost > 0 && roundTrips.hasStandingQueue(nowNs))) {
+            double kept = Math.max(1 - DECREASE_MAX, (1 - DECREASE) * arrived / offered);
+            bytes = Math.max(DATAGRAMS_MIN * datagramLength, Math.min(bytes, PeerDriver.WINDOW_MAX) * kept);
+            decreasedAt = sent;
+            excessLoss = 0;
+        } else if (wasLimited) {
+            double growth = decreasedAt == 0 ? 1 : GROWTH;
+            double perByte = datagramLength / bytes + (roundTrips.isLate() ? 0 : growth);
+            bytes = Math.min(BYTES_MAX, bytes + Math.min(offered, arrived) * perByte);
+        }
+    }
+}
