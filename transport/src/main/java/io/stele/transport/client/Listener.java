@@ -61,6 +61,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(threads.group(), children)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadBuffers())
                 .handler(new Listener(link, limit))
                 .childHandler(new ChannelInitializer<>() {
                     @Override

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandler;
 import io.stele.transport.SendResult;
+import io.stele.transport.socket.ReusedBuffer;
 import io.stele.transport.socket.RunFlag;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.internal.tcnative.Buffer;
 import io.netty.internal.tcnative.SSL;
+import io.stele.transport.socket.ReusedBuffer;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLException;
 

@@ -3,6 +3,7 @@ package io.stele.transport.dial;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.stele.transport.socket.ReusedBuffer;
 
 /** Gives one channel's reads a {@link ReusedBuffer}, which doubles whenever a read has filled it. */
 final class ReceiveBuffers extends DefaultMaxMessagesRecvByteBufAllocator {

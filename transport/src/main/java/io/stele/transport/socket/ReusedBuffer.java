@@ -1,14 +1,14 @@
-package io.stele.transport.dial;
+package io.stele.transport.socket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /** Hands out the same direct buffer whenever its last user has released it. Even a pooled one costs some garbage. */
-final class ReusedBuffer {
+public final class ReusedBuffer {
     private ByteBuf kept;
 
     /** Returns an empty buffer of at least this capacity, which the caller must release. */
-    ByteBuf take(ByteBufAllocator allocator, int capacity) {
+    public ByteBuf take(ByteBufAllocator allocator, int capacity) {
         if (kept == null || kept.refCnt() > 1 || kept.capacity() < capacity) {
             release();
             kept = allocator.directBuffer(capacity);
@@ -16,7 +16,7 @@ final class ReusedBuffer {
         return kept.clear().retain();
     }
 
-    void release() {
+    public void release() {
         if (kept != null) {
             kept.release();
             kept = null;
