@@ -11,15 +11,16 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <pre>
  *   0      8     12            16          17      49
- *   | main | sub | head length | has place | place | head: the header and key, or without a place the whole version |
+ *   | main | sub | head length |   kind    | place | head: the header and key, or without a place the whole version |
  * </pre>
  */
 final class FoundVersions {
     private static final int SUB = 8;
     private static final int HEAD_LENGTH = 12;
-    private static final int HAS_PLACE = 16;
+    private static final int KIND = 16;
     private static final int PLACE = 17;
     private static final int HEAD = PLACE + ExtentPlace.ENCODED_LENGTH;
+    private static final Found[] KINDS = {Found.WHOLE, Found.PLACE};
 
     private final Buffers buffers;
     /** Null while the queue is empty. */
@@ -65,7 +66,7 @@ final class FoundVersions {
             buffer.putLong(end, main);
             buffer.putInt(end + SUB, sub);
             buffer.putInt(end + HEAD_LENGTH, length);
-            buffer.putByte(end + HAS_PLACE, (byte) (place == null ? 0 : 1));
+            buffer.putByte(end + KIND, (byte) (place == null ? 0 : 1));
             if (place != null) {
                 place.encode(buffer, end + PLACE);
             }
@@ -79,7 +80,7 @@ final class FoundVersions {
         if (begin == end || buffer.getLong(begin) != main || buffer.getInt(begin + SUB) != sub) {
             return Found.NOTHING;
         }
-        Found found = buffer.getByte(begin + HAS_PLACE) == 0 ? Found.WHOLE : Found.PLACE;
+        Found found = KINDS[buffer.getByte(begin + KIND)];
         place.decode(buffer, begin + PLACE);
         head.slice.wrap(buffer, begin + HEAD, buffer.getInt(begin + HEAD_LENGTH));
         head.wrap();

@@ -23,10 +23,6 @@ final class RangePairs {
     }
 
     void write(long main, int sub, ReplyEncoder reply) {
-        if (reply.measured() != null) {
-            measure(main, sub, reply);
-            return;
-        }
         FoundVersions.Found kept = found.take(main, sub, version, place);
         if (kept == FoundVersions.Found.WHOLE) {
             reply.keyValue(version, main, sub);
@@ -41,7 +37,7 @@ final class RangePairs {
         extentBytes = 0;
     }
 
-    private void measure(long main, int sub, ReplyEncoder reply) {
+    void measure(long main, int sub, ReplyEncoder reply) {
         found.add(main, sub, version, lookUp(main, sub) ? place : null);
         int length = space.revisions.foundValueLength() - (version.valueOffset() - version.slice.offset());
         reply.measured()

@@ -407,10 +407,12 @@ public final class RangeScan implements SlicedRead {
     }
 
     private void writePair(long main, int sub, ReplyEncoder reply) {
-        if (hasOwnFrames) {
-            pairs.write(main, sub, reply);
-        } else {
+        if (!hasOwnFrames) {
             space.writePair(main, sub, reply);
+        } else if (reply.measured() != null) {
+            pairs.measure(main, sub, reply);
+        } else {
+            pairs.write(main, sub, reply);
         }
     }
 

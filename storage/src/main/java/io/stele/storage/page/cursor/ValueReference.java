@@ -2,7 +2,10 @@ package io.stele.storage.page.cursor;
 
 import static io.stele.storage.page.layout.PageDescriptor.EXTENT_SUMMARY;
 import static io.stele.storage.page.layout.PageDescriptor.EXTENT_UNIT;
+import static io.stele.storage.page.layout.PageDescriptor.FLAG_EXTENT;
+import static io.stele.storage.page.layout.PageDescriptor.FLAG_OVERFLOW;
 import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.layout.PageDescriptor.OFFSET_MASK;
 import static io.stele.storage.page.layout.PageDescriptor.RUN_BLOCK;
 import static io.stele.storage.page.layout.PageDescriptor.RUN_CRC;
 import static io.stele.storage.page.layout.PageDescriptor.RUN_EPOCH;
@@ -26,9 +29,9 @@ public final class ValueReference {
 
     /** The value's length, wherever it is. */
     public static int length(UnsafeBuffer b, int p, int index) {
-        return Page.isOverflow(b, p, index)
-                ? b.getInt(offset(b, p, index) + RUN_LENGTH)
-                : Page.valueLength(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
+        int word = Page.word(b, p, LEAF_SLOT_BYTES, index);
+        int entry = p + (word & OFFSET_MASK);
+        return (word & FLAG_OVERFLOW) != 0 ? b.getInt(Page.value(b, entry) + RUN_LENGTH) : Page.valueLength(b, entry);
     }
 
     public static long extentPosition(UnsafeBuffer b, int ref, int blockBytes) {
@@ -63,9 +66,10 @@ public final class ValueReference {
 
     /** Points at the value, verified. */
     public static Slice read(Pages pages, UnsafeBuffer b, int p, int index, Slice into) {
-        int entry = Page.entry(b, p, LEAF_SLOT_BYTES, index);
+        int word = Page.word(b, p, LEAF_SLOT_BYTES, index);
+        int entry = p + (word & OFFSET_MASK);
         int ref = Page.value(b, entry);
-        if (!Page.isOverflow(b, p, index)) {
+        if ((word & FLAG_OVERFLOW) == 0) {
             return into.wrap(b, ref, Page.valueLength(b, entry));
         }
         if (pages.residency().isProbing() && !fetch(pages, b, p, index)) {
@@ -73,7 +77,7 @@ public final class ValueReference {
         }
         int length = b.getInt(ref + RUN_LENGTH);
         int crc = b.getInt(ref + RUN_CRC);
-        if (Page.isExtent(b, p, index)) {
+        if ((word & FLAG_EXTENT) != 0) {
             return pages.readExtent(extentPosition(b, ref, pages.blockBytes()), length, crc, false, into);
         }
         int block = b.getInt(ref + RUN_BLOCK);
