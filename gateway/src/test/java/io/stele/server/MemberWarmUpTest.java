@@ -55,7 +55,7 @@ import picocli.CommandLine;
 class MemberWarmUpTest {
     private static final String HOST = "127.0.0.1";
     private static final long FOR_EVER_NS = TimeUnit.HOURS.toNanos(1);
-    private static final String LONG = "warming up for at most";
+    private static final String BEGUN = "warming up for at most";
     private static final int REQUEST_COUNT = 600;
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -91,8 +91,7 @@ class MemberWarmUpTest {
                 "--listen-peer-urls=" + scheme + "://127.0.0.1:1",
                 "--peer-auto-tls");
         Path scratch = directory.resolve("scratch");
-
-        try (ScratchCluster cluster = new ScratchCluster(real, scratch, true);
+        try (ScratchCluster cluster = new ScratchCluster(real, scratch);
                 SampleLoad load = new SampleLoad()) {
             assertTrue(cluster.start(Server.scratchLauncher(), load, failStop, () -> false));
             load.run(REQUEST_COUNT, () -> false);
@@ -104,17 +103,15 @@ class MemberWarmUpTest {
     }
 
     @Test
-    void shouldRunEachRequestOnceInANewCluster() throws Exception {
+    void shouldNotWarmUpInANewCluster() throws Exception {
         CompletableFuture<Server> other = CompletableFuture.supplyAsync(() -> Server.launch(member(0), failStop));
         try (Server cold = Server.launch(member(1), failStop, FOR_EVER_NS);
                 Server warm = other.join()) {
-            post(warm, "put", "{\"key\":\"aw==\"}"); // a client of the first member does not prolong it
+            post(warm, "put", "{\"key\":\"aw==\"}"); // a client of the first member does not start it
 
             assertTrue(cold.awaitWarmUp(() -> false));
 
-            assertWarmedUpOnce();
-            String metrics = get(cold, "/metrics");
-            assertFalse(metrics.lines().anyMatch(line -> line.matches("grpc_server_.* [1-9].*")), metrics);
+            assertEquals(List.of(), lines());
             String all = post(cold, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
             assertTrue(all.contains("\"count\":\"1\"") && all.contains("\"revision\":\"2\""), all);
         }
@@ -122,7 +119,7 @@ class MemberWarmUpTest {
     }
 
     @Test
-    void shouldWarmUpLongBehindClosedPortsOnlyWhenRejoiningAClusterInUse() throws Exception {
+    void shouldWarmUpBehindClosedPortsOnlyWhenRejoiningAClusterInUse() throws Exception {
         List<CompletableFuture<Server>> others = Stream.of(0, 1)
                 .map(number -> CompletableFuture.supplyAsync(
                         () -> Server.launch(member(number, 3), failStop), task -> new Thread(task).start()))
@@ -132,12 +129,12 @@ class MemberWarmUpTest {
             Server.launch(member(2, 3), failStop).close();
             try (Server restarted = Server.launch(member(2, 3), failStop, FOR_EVER_NS)) {
                 assertTrue(restarted.awaitWarmUp(() -> false));
-                assertWarmedUpOnce();
+                assertEquals(List.of(), lines());
             }
             assertTrue(post(first, "put", "{\"key\":\"aw==\"}").contains("\"revision\":\"2\""));
 
             try (Server cold = Server.launch(member(2, 3), failStop, FOR_EVER_NS)) {
-                assertFalse(cold.awaitWarmUp(() -> lines().stream().anyMatch(line -> line.startsWith(LONG))));
+                assertFalse(cold.awaitWarmUp(() -> lines().stream().anyMatch(line -> line.startsWith(BEGUN))));
                 int port = cold.clientUrls().get(0).port();
                 assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
                 assertEquals(200, probe(cold, "/livez"));
@@ -147,16 +144,13 @@ class MemberWarmUpTest {
                 CloseHelper.close(second.node().status().leads() ? first : second);
 
                 assertTrue(cold.awaitWarmUp(() -> false));
+                String metrics = get(cold, "/metrics");
+                assertFalse(metrics.lines().anyMatch(line -> line.matches("grpc_server_.* [1-9].*")), metrics);
                 String all = post(cold, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
                 assertTrue(all.contains("\"count\":\"1\"") && all.contains("\"revision\":\"2\""), all);
             }
         }
         assertFalse(Files.exists(directory.resolve("m2").resolve(WarmUp.DIRECTORY)));
-    }
-
-    private void assertWarmedUpOnce() {
-        assertEquals(1, lines().size(), lines()::toString);
-        assertTrue(lines().get(0).endsWith(": 12 of 12 sample requests succeeded"), lines()::toString);
     }
 
     private List<String> lines() {

@@ -71,7 +71,7 @@ final class CdsTrainingCommand implements Callable<Integer> {
             fetch(url + "/metrics", null);
             fetch(url + "/v3/kv/put", "{\"key\":\"aw==\"}");
         }
-        try (ScratchCluster cluster = new ScratchCluster(config, directory.resolve("scratch"), true);
+        try (ScratchCluster cluster = new ScratchCluster(config, directory.resolve("scratch"));
                 SampleLoad load = new SampleLoad()) {
             cluster.start(Server.scratchLauncher(), load, FAIL, () -> false);
             LoggerFactory.getLogger(CdsTrainingCommand.class)

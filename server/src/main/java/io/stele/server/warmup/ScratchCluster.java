@@ -26,11 +26,12 @@ import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /**
- * Members inside this process, on the loopback interface, with data that is thrown away. They run the same code as the
- * real member, and share no data, metrics or log with it. Authentication is not exercised.
+ * A leader and a follower inside this process, on the loopback interface, with data that is thrown away. They run the
+ * same code as the real member, and share no data, metrics or log with it. Authentication is not exercised.
  */
 public final class ScratchCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
+    private static final int MEMBER_COUNT = 2;
     private static final int HEARTBEAT_MS = 20;
     private static final int ELECTION_TIMEOUT_MS = 300;
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
@@ -41,23 +42,16 @@ public final class ScratchCluster implements AutoCloseable {
 
     private final ServerConfig real;
     private final Path directory;
-    private final int memberCount;
     private final boolean hasClientTls;
     private final boolean hasPeerTls;
     private final List<ScratchMember> members = new ArrayList<>();
     private TlsSettings tls = TlsSettings.NONE;
 
-    /** Without a follower, the one member starts sooner, and does not run the code of replication. */
-    public ScratchCluster(ServerConfig real, Path directory, boolean hasFollower) {
-        memberCount = hasFollower ? 2 : 1;
+    public ScratchCluster(ServerConfig real, Path directory) {
         this.real = real;
         this.directory = directory;
-        boolean arePeersSecure = real.cluster().listenPeerUrls().stream().anyMatch(ListenUrl::isTls);
-        hasPeerTls = hasFollower && arePeersSecure;
-        // One member only loads classes. The real member's handshakes with its peers load those of TLS, and signing a
-        // certificate would load hundreds more from Bouncy Castle, whose signed jars cannot be archived.
-        boolean isTlsLoaded = !hasFollower && arePeersSecure;
-        hasClientTls = !isTlsLoaded && real.listenClientUrls().stream().anyMatch(ListenUrl::isTls);
+        hasPeerTls = real.cluster().listenPeerUrls().stream().anyMatch(ListenUrl::isTls);
+        hasClientTls = real.listenClientUrls().stream().anyMatch(ListenUrl::isTls);
     }
 
     /** Starts the members and connects the load, which runs each request path once; false if it was stopped first. */
@@ -68,7 +62,7 @@ public final class ScratchCluster implements AutoCloseable {
             CertificateAuthority authority = CertificateAuthority.create(directory, "ca");
             tls = authority.settings(authority.issue("warm-up", HOST)).build();
         }
-        List<InitialMember> initial = Arrays.stream(FreePorts.find(memberCount))
+        List<InitialMember> initial = Arrays.stream(FreePorts.find(MEMBER_COUNT))
                 .mapToObj(port -> new InitialMember("m" + port, List.of(url(port, hasPeerTls))))
                 .toList();
         String token = UUID.randomUUID().toString();

@@ -18,15 +18,15 @@ import org.slf4j.LoggerFactory;
  * Sends the {@link SampleLoad} to a {@link ScratchCluster}, on a thread of its own, before a cluster member opens its
  * client ports. A failure ends the warm-up and nothing else.
  *
- * <p>In a new cluster each request path runs once, which loads its classes: no other member can serve the users, and
- * they are waiting. A member that rejoins a cluster in use runs the paths until the JVM has compiled them.
+ * <p>Only a member that rejoins a cluster in use warms up. In a new cluster no other member can serve the users, so
+ * they would wait for the warm-up instead of for their first requests.
  */
 public final class WarmUp implements AutoCloseable {
     /** Inside the data directory. */
     public static final String DIRECTORY = ".warm-up";
 
     /** Enough for the first compiler to reach all request paths, and the optimizing one their inner loops. */
-    private static final int LONG_REQUEST_COUNT = 30_000;
+    private static final int REQUEST_COUNT = 30_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final InheritableThreadLocal<Boolean> IS_SCRATCH = new InheritableThreadLocal<>();
@@ -45,9 +45,7 @@ public final class WarmUp implements AutoCloseable {
     private final Runnable openPorts;
     private final long beganNs = System.nanoTime();
     private final long timeoutNs;
-    private final boolean isBootstrapping;
     private Thread thread;
-    private boolean isLong;
     private boolean isOver;
     private volatile boolean isStopped;
     private volatile Throwable failure;
@@ -59,10 +57,12 @@ public final class WarmUp implements AutoCloseable {
         this.node = node;
         this.timeoutNs = timeoutNs;
         this.openPorts = openPorts;
-        isBootstrapping = isNew(node.state().machine().members());
         deleteLeftovers();
-        isStopped = timeoutNs == 0 || node.others().isEmpty() || !isAffordable();
-        node.warmUp().warmingUp(!isStopped && !isBootstrapping);
+        isStopped = timeoutNs == 0
+                || node.others().isEmpty()
+                || isNew(node.state().machine().members())
+                || !isAffordable();
+        node.warmUp().warmingUp(!isStopped);
     }
 
     /** Whether no member has ever served, as after a bootstrap or a restore. A joining member knows no members yet. */
@@ -111,38 +111,31 @@ public final class WarmUp implements AutoCloseable {
             cutShort(node.warmUp().need());
         } else if (elapsedNs() >= timeoutNs) {
             cutShort("--warm-up-timeout has passed");
+        } else if (node.warmUp().clusterUse() == ClusterUse.UNUSED) {
+            isStopped = true;
         }
         if (isStopped) {
             isOver = true;
             node.warmUp().warmingUp(false);
             openPorts.run();
-        } else if (thread == null) {
-            ClusterUse use = isBootstrapping ? ClusterUse.UNUSED : node.warmUp().clusterUse();
-            if (use != ClusterUse.UNKNOWN) {
-                start(use == ClusterUse.IN_USE);
-            }
+        } else if (thread == null && node.warmUp().clusterUse() == ClusterUse.IN_USE) {
+            start();
         }
         return isOver;
     }
 
-    private void start(boolean isInUse) {
-        isLong = isInUse;
-        node.warmUp().warmingUp(isLong);
-        if (isLong) {
-            LOG.info(
-                    "warming up for at most {} ms before opening the client ports; replicating and voting meanwhile",
-                    TimeUnit.NANOSECONDS.toMillis(timeoutNs));
-        }
+    private void start() {
+        LOG.info(
+                "warming up for at most {} ms before opening the client ports; replicating and voting meanwhile",
+                TimeUnit.NANOSECONDS.toMillis(timeoutNs));
         thread = new Thread(this::run, "stele-warm-up");
         thread.start();
     }
 
     private void run() {
-        if (isLong) {
-            ThreadScheduling.lowerPriority(); // other members may be serving clients on the same CPUs
-        }
+        ThreadScheduling.lowerPriority(); // other members may be serving clients on the same CPUs
         String outcome = sendLoad();
-        if (isLong && !isStopped) { // otherwise the cluster may need this member, and the pause waits for a quiet time
+        if (!isStopped) { // otherwise the cluster may need this member, and the pause waits for a quiet time
             MemoryReturn.now();
         }
         if (failure != null) {
@@ -157,10 +150,10 @@ public final class WarmUp implements AutoCloseable {
     private String sendLoad() {
         IS_SCRATCH.set(true);
         SampleLoad load = new SampleLoad();
-        try (ScratchCluster cluster = new ScratchCluster(config, directory(), isLong);
+        try (ScratchCluster cluster = new ScratchCluster(config, directory());
                 load) {
-            if (cluster.start(launcher, load, (agent, cause) -> failure = cause, this::shouldStop) && isLong) {
-                load.run(LONG_REQUEST_COUNT, this::shouldStop);
+            if (cluster.start(launcher, load, (agent, cause) -> failure = cause, this::shouldStop)) {
+                load.run(REQUEST_COUNT, this::shouldStop);
             }
         } catch (IOException | RuntimeException | Error e) {
             failure = failure == null ? e : failure;

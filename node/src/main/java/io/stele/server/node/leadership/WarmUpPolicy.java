@@ -6,7 +6,7 @@ import io.stele.server.node.member.Peers;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The node's side of the long warm-up: a member that is warming up has low election priority, and ends the warm-up when
+ * The node's side of the warm-up: a member that is warming up has low election priority, and ends the warm-up when
  * its cluster needs it.
  */
 public final class WarmUpPolicy {
