@@ -183,17 +183,20 @@ public final class StateDigest {
 
     private static long hashFrom(long state, DirectBuffer buffer, int offset, int end) {
         long hash = state;
+        buffer.boundsCheck(offset, end - offset);
+        byte[] array = buffer.byteArray();
+        long base = buffer.addressOffset();
         int at = offset;
         for (; end - at >= 2 * Long.BYTES; at += 2 * Long.BYTES) {
-            hash = step(hash, buffer.getLong(at, LITTLE_ENDIAN), buffer.getLong(at + Long.BYTES, LITTLE_ENDIAN));
+            hash = step(hash, word(array, base + at), word(array, base + at + Long.BYTES));
         }
         if (end - at >= Long.BYTES) {
-            hash = fold(hash ^ buffer.getLong(at, LITTLE_ENDIAN), FACTOR_C);
+            hash = fold(hash ^ word(array, base + at), FACTOR_C);
             at += Long.BYTES;
         }
         long tail = 0;
         for (int shift = 0; at < end; at++, shift += Byte.SIZE) {
-            tail |= (buffer.getByte(at) & 0xFFL) << shift;
+            tail |= (UnsafeApi.getByte(array, base + at) & 0xFFL) << shift;
         }
         return fold(hash ^ tail, FACTOR_B);
     }

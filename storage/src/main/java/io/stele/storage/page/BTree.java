@@ -17,6 +17,7 @@ import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.cursor.LeafLookahead;
+import io.stele.storage.page.cursor.RecentRoutes;
 import io.stele.storage.page.cursor.TreePath;
 import io.stele.storage.page.cursor.ValueReference;
 import io.stele.storage.page.layout.PageChecksum;
@@ -45,6 +46,7 @@ public final class BTree {
     private final TreeRoot root;
     private final TreePath path;
     private final SearchKey searchKey = new SearchKey();
+    private final RecentRoutes routes = new RecentRoutes();
     private final TreeWriter writer;
     private final LeafAppender appender;
     private final TreeShrinker shrinker;
@@ -148,7 +150,8 @@ public final class BTree {
     public boolean seekForPut(DirectBuffer key, int offset, int length, Slice into) {
         requireLengths(length, 0);
         searchKey.set(key, offset, length);
-        soughtFound = descend();
+        path.begin();
+        soughtFound = routes.descend(path, searchKey);
         sought = root.height > 0;
         if (soughtFound) {
             foundValue(into);
@@ -390,7 +393,7 @@ public final class BTree {
 
     /** A new lookahead on the current state; keep it. */
     public LeafLookahead lookahead() {
-        return new LeafLookahead(pages, root);
+        return new LeafLookahead(pages, root, routes);
     }
 
     TreeRoot root() {

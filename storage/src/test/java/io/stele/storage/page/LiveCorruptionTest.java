@@ -172,6 +172,7 @@ final class LiveCorruptionTest {
                 if (random.nextBoolean()) {
                     model.remove(tree, key);
                 }
+                model.seekAndPut(tree, key, new byte[random.nextInt(50)], true);
                 put(key);
             }
         } finally {

@@ -43,6 +43,17 @@ final class ModelTree {
         entries.put(key, new Entry(value, counted));
     }
 
+    /** Like {@link #put}, in the two steps that may follow a recent route. */
+    void seekAndPut(BTree tree, byte[] key, byte[] value, boolean counted) {
+        Slice found = new Slice();
+        assertEquals(entries.containsKey(key), tree.seekForPut(new UnsafeBuffer(key), 0, key.length, found));
+        if (entries.containsKey(key)) {
+            assertArrayEquals(entries.get(key).value, found.toByteArray());
+        }
+        tree.putSought(new UnsafeBuffer(value), 0, value.length, counted);
+        entries.put(key, new Entry(value, counted));
+    }
+
     void remove(BTree tree, byte[] key) {
         boolean wasThere = tree.remove(new UnsafeBuffer(key), 0, key.length);
         assertEquals(entries.remove(key) != null, wasThere);

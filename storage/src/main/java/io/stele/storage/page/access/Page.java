@@ -232,15 +232,15 @@ public final class Page {
         return ~low;
     }
 
-    /** Where in a leaf the key's entry probably begins, by the heads of the first slots. Safe on any bytes. */
-    public static int guessEntry(UnsafeBuffer b, int p, int slotCount, SearchKey key) {
+    /** The key's probable slot in a leaf, by the heads of the first slots. Safe on any bytes. */
+    public static int guessSlot(UnsafeBuffer b, int p, int slotCount, SearchKey key) {
         int head = key.head(Math.max(0, Math.min(prefixLength(b, p), key.length())));
         int low = 0;
         for (int left = slotCount; left > 1; left -= left / 2) { // without a branch to mispredict
             long order = (long) head - b.getInt(slot(p, LEAF_SLOT_BYTES, low + left / 2) + SLOT_HEAD);
             low += (left / 2) & ~(int) (order >> Integer.SIZE);
         }
-        return word(b, p, LEAF_SLOT_BYTES, low) & OFFSET_MASK;
+        return low;
     }
 
     /** Whether an entry's key is this one. */

@@ -11,6 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SearchKey {
     private static final int PADDING_BYTES = 8;
+    private static final long HASH_FACTOR = 0x9E37_79B9_7F4A_7C15L;
 
     private UnsafeBuffer bytes = new UnsafeBuffer(new byte[1024]);
     private int length;
@@ -30,6 +31,16 @@ public final class SearchKey {
         buffer.getBytes(offset, bytes, 0, keyLength);
         bytes.putLong(keyLength, 0L);
         length = keyLength;
+    }
+
+    /** For caches; its high bits are the best. */
+    public long hash() {
+        long hash = length;
+        for (int at = 0; at < length; at += Long.BYTES) {
+            hash = (hash ^ bytes.getLong(at)) * HASH_FACTOR;
+            hash ^= hash >>> Integer.SIZE;
+        }
+        return hash * HASH_FACTOR;
     }
 
     /** Four bytes from {@code position} on, zero padded, biased so that a signed comparison gives key order. */
@@ -54,9 +65,10 @@ public final class SearchKey {
             UnsafeBuffer a, int aOffset, int aLength, UnsafeBuffer b, int bOffset, int bLength, int from) {
         int common = Math.min(aLength, bLength);
         int i = from;
-        for (; i + Long.BYTES <= common; i += Long.BYTES) {
-            long left = a.getLong(aOffset + i, ByteOrder.BIG_ENDIAN);
-            long right = b.getLong(bOffset + i, ByteOrder.BIG_ENDIAN);
+        for (; i < common && common >= Long.BYTES; i += Long.BYTES) {
+            int at = Math.min(i, common - Long.BYTES); // the last word overlaps the one before
+            long left = a.getLong(aOffset + at, ByteOrder.BIG_ENDIAN);
+            long right = b.getLong(bOffset + at, ByteOrder.BIG_ENDIAN);
             if (left != right) {
                 return Long.compareUnsigned(left, right);
             }
@@ -75,16 +87,17 @@ public final class SearchKey {
     public static int commonPrefix(UnsafeBuffer a, int aOffset, int aLength, UnsafeBuffer b, int bOffset, int bLength) {
         int common = Math.min(aLength, bLength);
         int i = 0;
-        for (; i + Long.BYTES <= common; i += Long.BYTES) {
+        for (; i < common && common >= Long.BYTES; i += Long.BYTES) {
+            int at = Math.min(i, common - Long.BYTES); // the last word overlaps the one before
             long difference =
-                    a.getLong(aOffset + i, ByteOrder.BIG_ENDIAN) ^ b.getLong(bOffset + i, ByteOrder.BIG_ENDIAN);
+                    a.getLong(aOffset + at, ByteOrder.BIG_ENDIAN) ^ b.getLong(bOffset + at, ByteOrder.BIG_ENDIAN);
             if (difference != 0) {
-                return i + Long.numberOfLeadingZeros(difference) / Byte.SIZE;
+                return at + Long.numberOfLeadingZeros(difference) / Byte.SIZE;
             }
         }
         while (i < common && a.getByte(aOffset + i) == b.getByte(bOffset + i)) {
             i++;
         }
-        return i;
+        return Math.min(i, common);
     }
 }

@@ -12,12 +12,13 @@ import io.stele.storage.page.layout.TreeRoot;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Brings the leaves of several keys into the processor's cache before they are searched. A search waits for memory
  * three times in a row: for the header, the slots and the entry. Here each step is taken for all keys in one short
- * loop, so those waits overlap.
+ * loop, so those waits overlap. The puts then follow the routes that were found.
  *
  * <p>Nothing depends on the bytes of the leaves, so they are not verified. No load leaves a leaf's first block.
  */
@@ -27,16 +28,19 @@ public final class LeafLookahead {
 
     private final Pages pages;
     private final TreePath path;
+    private final RecentRoutes routes;
     private final SearchKey[] keys = new SearchKey[KEYS_MAX];
     private final int[] leaves = new int[KEYS_MAX];
     private final int[] entries = new int[KEYS_MAX];
+    private final long[] toLeaves = new long[KEYS_MAX];
     private int count;
 
     /** Keeps the compiler from removing the loads. */
     @SuppressWarnings("UnusedVariable")
     private int loaded;
 
-    public LeafLookahead(Pages pages, TreeRoot root) {
+    public LeafLookahead(Pages pages, TreeRoot root, RecentRoutes routes) {
+        this.routes = routes;
         this.pages = pages;
         path = new TreePath(pages, root);
         Arrays.setAll(keys, i -> new SearchKey());
@@ -60,6 +64,7 @@ public final class LeafLookahead {
         if (path.height() > 0) {
             for (int i = 0; i < keyCount; i++) {
                 leaves[i] = path.findLeaf(keys[i]);
+                toLeaves[i] = RecentRoutes.toLeaf(path);
             }
             loaded = loadHeaders(keyCount) + loadSlots(keyCount) + loadEntries(keyCount);
         }
@@ -86,8 +91,11 @@ public final class LeafLookahead {
 
     private int loadEntries(int keyCount) {
         for (int i = 0; i < keyCount; i++) {
-            int leaf = leaves[i];
-            entries[i] = Page.guessEntry(pages.buffer(leaf), pages.offset(leaf), slotCount(leaf), keys[i]);
+            UnsafeBuffer b = pages.buffer(leaves[i]);
+            int p = pages.offset(leaves[i]);
+            int slot = Page.guessSlot(b, p, slotCount(leaves[i]), keys[i]);
+            entries[i] = Page.entry(b, p, LEAF_SLOT_BYTES, slot) - p;
+            routes.add(keys[i].hash(), toLeaves[i], path.leaf(), slot);
         }
         int sum = 0;
         for (int i = 0; i < keyCount; i++) {
@@ -105,10 +113,13 @@ public final class LeafLookahead {
     private int loadSectors(int leaf, int from, int length) {
         UnsafeBuffer b = pages.buffer(leaf);
         int p = pages.offset(leaf);
+        b.boundsCheck(p, pages.blockBytes()); // once: the shorter the loop, the more loads overlap
+        byte[] array = b.byteArray();
+        long address = b.addressOffset() + p;
         int end = Math.min(BitUtil.align(from + length, ChecksumTable.SECTOR_BYTES), pages.blockBytes());
         int sum = 0;
         for (int at = from & -ChecksumTable.SECTOR_BYTES; at < end; at += BitUtil.CACHE_LINE_LENGTH) {
-            sum += b.getByte(p + at);
+            sum += UnsafeApi.getByte(array, address + at);
         }
         return sum;
     }

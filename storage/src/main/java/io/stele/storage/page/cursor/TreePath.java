@@ -153,6 +153,35 @@ public final class TreePath {
         return found;
     }
 
+    /** Whether a route of {@link RecentRoutes} leads to the key. If so, this is like {@link #descend}. */
+    boolean tryRoute(long route, SearchKey key) {
+        if (height == 0 || pages.cache().isCold()) { // an outdated route may lead to a page that no probe has seen
+            return false;
+        }
+        try {
+            return follow(route, key);
+        } catch (IndexOutOfBoundsException e) {
+            checkWhole();
+            throw e;
+        }
+    }
+
+    private boolean follow(long route, SearchKey key) {
+        long rest = route;
+        for (int depth = 0; depth < height; depth++, rest >>>= RecentRoutes.SLOT_BITS) {
+            if (depth > 0) {
+                enterChild(depth - 1);
+            }
+            indexes[depth] = (int) rest & ((1 << RecentRoutes.SLOT_BITS) - 1);
+            if (indexes[depth] >= count(depth)) {
+                return false;
+            }
+        }
+        int leaf = leaf();
+        visit(leaf).checkEntry(indexes[leaf]);
+        return Page.isKey(buffers[leaf], offsets[leaf], PageDescriptor.LEAF_SLOT_BYTES, indexes[leaf], key);
+    }
+
     /** Begins and descends. A run of ascending keys, such as revisions, needs no search and no check of neighbours. */
     public boolean descendForPut(SearchKey key) {
         if (tryFollow(key)) {
