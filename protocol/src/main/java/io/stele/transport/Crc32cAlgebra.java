@@ -18,6 +18,11 @@ public final class Crc32cAlgebra {
 
     private static final int DIGITS = 256;
 
+    private static final long EVERY_FOURTH_BIT = 0x1111_1111_1111_1111L;
+
+    /** The eight highest terms, times {@code x^8}. */
+    private static final int[] REMAINDERS = remainders();
+
     /** {@code x^(8 * digit * 256^place)} at {@code place * DIGITS + digit}. */
     private static final int[] POWERS = powers();
 
@@ -46,14 +51,33 @@ public final class Crc32cAlgebra {
         return shifted;
     }
 
+    /** Multiplies every fourth bit of the factors as integers: no carry then reaches the next bit that counts. */
     private static int multiply(int left, int right) {
-        int product = 0;
-        int term = right;
-        for (int bit = 0; bit < Integer.SIZE; bit++) {
-            product ^= term & ((left << bit) >> (Integer.SIZE - 1));
-            term = (term >>> 1) ^ (POLYNOMIAL & -(term & 1));
+        long product = 0;
+        for (int i = 0; i < 4; i++) {
+            long part = Integer.toUnsignedLong(left) & (EVERY_FOURTH_BIT << i);
+            for (int j = 0; j < 4; j++) {
+                long other = Integer.toUnsignedLong(right) & (EVERY_FOURTH_BIT << j);
+                product ^= (part * other) & (EVERY_FOURTH_BIT << ((i + j) & 3));
+            }
         }
-        return product;
+        int excess = (int) (product << 1);
+        for (int i = 0; i < Integer.BYTES; i++) {
+            excess = (excess >>> Byte.SIZE) ^ REMAINDERS[excess & (DIGITS - 1)];
+        }
+        return (int) (product >>> (Integer.SIZE - 1)) ^ excess;
+    }
+
+    private static int[] remainders() {
+        int[] remainders = new int[DIGITS];
+        for (int digit = 0; digit < DIGITS; digit++) {
+            int term = digit;
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                term = (term >>> 1) ^ (POLYNOMIAL & -(term & 1));
+            }
+            remainders[digit] = term;
+        }
+        return remainders;
     }
 
     private static int[] powers() {
