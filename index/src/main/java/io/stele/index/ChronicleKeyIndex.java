@@ -25,12 +25,15 @@ public final class ChronicleKeyIndex implements KeyIndex {
     static final long SWEEP_PERIOD_NS = TimeUnit.MINUTES.toNanos(2);
 
     private static final int GROWTH = 4;
+    private static final int ANNOUNCED_MAX = 16;
 
     private final IndexContext context;
     private final IntFunction<ChronicleTable> factory;
     private final int segmentsMax;
     private final PublishedTables published = new PublishedTables();
     private final Span.Key changed = new Span.Key();
+    private final long[] announced = new long[ANNOUNCED_MAX];
+    private int announcedCount;
 
     /** Null before the first map, and after the index has closed. */
     private ChronicleTable current;
@@ -85,6 +88,21 @@ public final class ChronicleKeyIndex implements KeyIndex {
         if (beginChange(key, offset, length)) {
             current.invalidate(changed.hash);
         }
+    }
+
+    @Override
+    public void announce(DirectBuffer key, int offset, int length) {
+        if (current != null && announcedCount < ANNOUNCED_MAX && length <= KEY_LENGTH_MAX) {
+            announced[announcedCount++] = EntryTags.hash(key, offset, length);
+        }
+    }
+
+    @Override
+    public void loadAnnounced() {
+        if (current != null) {
+            current.loadTags(announced, announcedCount);
+        }
+        announcedCount = 0;
     }
 
     @Override

@@ -133,6 +133,10 @@ final class ChronicleTable implements AutoCloseable {
         return false;
     }
 
+    void loadTags(long[] hashes, int count) {
+        tags.load(hashes, count);
+    }
+
     void invalidate(long hash) {
         tags.revoke(hash);
     }

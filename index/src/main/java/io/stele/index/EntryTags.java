@@ -1,5 +1,6 @@
 package io.stele.index;
 
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AtomicBuffer;
 
@@ -29,6 +30,10 @@ public final class EntryTags {
     private final AtomicBuffer slots;
     private final long windowCount;
     private long serial;
+
+    /** Keeps the compiler from removing the loads. */
+    @SuppressWarnings("UnusedVariable")
+    private long loaded;
 
     /** Takes a buffer of zeros, with eight bytes for each of at least 16 slots. */
     public EntryTags(AtomicBuffer slots) {
@@ -83,6 +88,17 @@ public final class EntryTags {
         int slot = free < WINDOW_SLOTS ? free : (int) (serial % WINDOW_SLOTS);
         slots.putLongRelease(window + slot * Long.BYTES, tag);
         return tag;
+    }
+
+    /** Loads the cache lines of the keys' windows. The loop is short, so that the misses overlap. */
+    void load(long[] hashes, int count) {
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            int first = window(hashes[i]);
+            int last = first + (WINDOW_SLOTS - 1) * Long.BYTES;
+            sum += slots.getLong(first) + slots.getLong(first + BitUtil.CACHE_LINE_LENGTH) + slots.getLong(last);
+        }
+        loaded = sum;
     }
 
     private int window(long hash) {

@@ -42,6 +42,12 @@ public interface KeyIndex extends AutoCloseable {
     /** The key has a new version. Takes no lock, and leaves the entry's memory to the next offer or sweep. */
     void invalidate(DirectBuffer key, int offset, int length);
 
+    /** The key will probably change soon. Only a hint, for {@link #loadAnnounced}. */
+    default void announce(DirectBuffer key, int offset, int length) {}
+
+    /** Brings what the changes of the announced keys will touch into the processor's cache, all at once. */
+    default void loadAnnounced() {}
+
     /** Removes the key if it is held. */
     void remove(DirectBuffer key, int offset, int length);
 

@@ -48,6 +48,10 @@ final class IndexDriver {
     }
 
     void invalidate(int id) {
+        index.announce(key(id), 3, keyLength(id));
+        if (useCount % 20 == 0) {
+            index.loadAnnounced();
+        }
         index.invalidate(key(id), 3, keyLength(id));
     }
 

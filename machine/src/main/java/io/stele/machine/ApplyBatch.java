@@ -1,5 +1,6 @@
 package io.stele.machine;
 
+import io.stele.index.KeyIndex;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.cursor.LeafLookahead;
@@ -20,12 +21,14 @@ public final class ApplyBatch {
 
     private final PageStore store;
     private final LeafLookahead leaves;
+    private final KeyIndex index;
     private final RequestHead head = new RequestHead();
     private final BytesView key = new BytesView();
 
     ApplyBatch(StateParts state) {
         store = state.store;
         leaves = state.space.keys.lookahead();
+        index = state.space.index();
     }
 
     /** Notes the first key of an entry that will be applied soon. The entry need not be verified yet. */
@@ -37,6 +40,7 @@ public final class ApplyBatch {
                 && beginsWithKey(head.templateId())
                 && head.nextField(key)) {
             leaves.add(buffer, key.offset(), key.length());
+            index.announce(buffer, key.offset(), key.length());
         }
     }
 
@@ -46,9 +50,10 @@ public final class ApplyBatch {
                 || templateId == DeleteRangeRequestDecoder.TEMPLATE_ID;
     }
 
-    /** Begins or continues the batch, and loads the leaves of the keys that were announced since the last call. */
+    /** Begins or continues the batch, and loads what the keys that were announced since the last call need. */
     public void begin() {
         store.beginBatch();
+        index.loadAnnounced();
         leaves.load();
     }
 

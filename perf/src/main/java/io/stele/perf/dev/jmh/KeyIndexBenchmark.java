@@ -79,7 +79,7 @@ public class KeyIndexBenchmark {
         write(keyCount);
     }
 
-    /** Fills the index, which drops keys that are only written. */
+    /** Fills the index, and replaces the entries that puts have outdated. */
     @Setup(Level.Iteration)
     public void readAll() {
         for (long i = 0; i < keyCount; i++) {
@@ -114,7 +114,7 @@ public class KeyIndexBenchmark {
         return answer(txnRequest, length);
     }
 
-    /** The worst case, given enough keys: each put replaces an entry. */
+    /** The worst case, given enough keys: each put outdates an entry. */
     @Benchmark
     @BenchmarkMode(Mode.SingleShotTime)
     @Warmup(iterations = 10)
