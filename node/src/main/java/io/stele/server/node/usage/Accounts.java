@@ -93,7 +93,7 @@ public final class Accounts {
     }
 
     public void addToPrefix(DirectBuffer key, int offset, int length, int requestCount, long byteCount, long nodeNs) {
-        prefixes.of(key, offset, length, period).add(period, requestCount, byteCount, nodeNs);
+        prefixes.add(prefixes.slotOf(key, offset, length, period), requestCount, byteCount, nodeNs);
     }
 
     /** The time that the rows cover: between one and two periods, once the member has run that long. */

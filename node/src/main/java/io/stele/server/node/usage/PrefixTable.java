@@ -19,10 +19,15 @@ final class PrefixTable {
     private static final int SLOTS = 1024;
 
     private final byte[] key = new byte[LENGTH_MAX];
-    private final byte[][] prefixes = new byte[SLOTS][LENGTH_MAX];
+    private final byte[] prefixes = new byte[SLOTS * LENGTH_MAX];
     private final int[] lengths = new int[SLOTS];
     private final int[] hashes = new int[SLOTS];
     private final Usage[] usages = new Usage[SLOTS];
+
+    /** Those of the usages, side by side: where keys have no common prefix, each request compares them and evicts. */
+    private final long[] weights = new long[SLOTS];
+
+    private long weighedPeriod;
 
     PrefixTable() {
         Arrays.setAll(usages, slot -> new Usage());
@@ -30,7 +35,13 @@ final class PrefixTable {
     }
 
     /** The prefix is the key's first two segments, such as /registry/pods/, or the key itself if it has none. */
-    Usage of(DirectBuffer buffer, int offset, int keyLength, long period) {
+    int slotOf(DirectBuffer buffer, int offset, int keyLength, long period) {
+        if (period != weighedPeriod) {
+            weighedPeriod = period;
+            for (int slot = 0; slot < SLOTS; slot++) {
+                weights[slot] = usages[slot].weight(period);
+            }
+        }
         int available = Math.min(keyLength, LENGTH_MAX);
         buffer.getBytes(offset, key, 0, available);
         int length = 0;
@@ -44,32 +55,34 @@ final class PrefixTable {
                 hash = running;
             }
         }
-        return length == 0 ? find(running, available, period) : find(hash, length, period);
+        return length == 0 ? find(running, available) : find(hash, length);
     }
 
-    private Usage find(int hash, int length, long period) {
+    /** Follows {@link #slotOf}. */
+    void add(int slot, int requestCount, long byteCount, long nodeNs) {
+        usages[slot].add(weighedPeriod, requestCount, byteCount, nodeNs);
+        weights[slot] += Account.cost(requestCount, byteCount, nodeNs);
+    }
+
+    private int find(int hash, int length) {
         int first = Hashing.hash(hash, SLOTS - 1) & -WAYS;
         for (int slot = first; slot < first + WAYS; slot++) {
             if (hashes[slot] == hash
                     && lengths[slot] == length
-                    && Arrays.equals(prefixes[slot], 0, length, key, 0, length)) {
-                return usages[slot];
+                    && Arrays.equals(prefixes, slot * LENGTH_MAX, slot * LENGTH_MAX + length, key, 0, length)) {
+                return slot;
             }
         }
         int lightest = first;
-        long lightestWeight = Long.MAX_VALUE;
-        for (int slot = first; slot < first + WAYS; slot++) {
-            long weight = usages[slot].weight(period);
-            if (weight < lightestWeight) {
-                lightest = slot;
-                lightestWeight = weight;
-            }
+        for (int slot = first + 1; slot < first + WAYS; slot++) {
+            lightest = weights[slot] < weights[lightest] ? slot : lightest;
         }
-        System.arraycopy(key, 0, prefixes[lightest], 0, length);
+        System.arraycopy(key, 0, prefixes, lightest * LENGTH_MAX, length);
         hashes[lightest] = hash;
         lengths[lightest] = length;
         usages[lightest].clear();
-        return usages[lightest];
+        weights[lightest] = 0;
+        return lightest;
     }
 
     /** A name has one character for each byte. */
@@ -77,6 +90,6 @@ final class PrefixTable {
         return IntStream.range(0, SLOTS)
                 .filter(slot -> lengths[slot] >= 0)
                 .mapToObj(slot -> usages[slot].row(
-                        new String(prefixes[slot], 0, lengths[slot], StandardCharsets.ISO_8859_1), period));
+                        new String(prefixes, slot * LENGTH_MAX, lengths[slot], StandardCharsets.ISO_8859_1), period));
     }
 }
