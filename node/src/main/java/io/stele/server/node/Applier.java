@@ -87,7 +87,8 @@ final class Applier {
         return state.isFenced() ? 0 : fetches.doWork();
     }
 
-    int doWork() {
+    /** {@code onFsync} runs between two entries, so that an acknowledgement does not wait for the slice. */
+    int doWork(Runnable onFsync) {
         countWait();
         wait = ApplyWait.NONE;
         if (state.isFenced()) {
@@ -99,13 +100,13 @@ final class Applier {
             return 0;
         }
         try {
-            return applySlice(from, to);
+            return applySlice(from, to, onFsync);
         } finally {
             state.batch().end();
         }
     }
 
-    private int applySlice(long from, long to) {
+    private int applySlice(long from, long to, Runnable onFsync) {
         long readTo = from - 1;
         NanoClock clock = time.source();
         long beganNs = clock.nanoTime();
@@ -133,6 +134,10 @@ final class Applier {
             boolean isAwaited = apply(next, entry);
             nowNs = clock.nanoTime();
             diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
+            if (next < to && log.hasCompletedFsync()) {
+                onFsync.run();
+                nowNs = clock.nanoTime();
+            }
         }
         log.onApplied(next - 1);
         return (int) (next - from);

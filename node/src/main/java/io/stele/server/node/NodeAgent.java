@@ -107,6 +107,7 @@ public final class NodeAgent implements Agent {
     private final BackupHooks backup;
     private final LineageCheck lineage;
     private final LogListener logOutput = new LogOutput();
+    private final Runnable acknowledgeFsync = this::acknowledgeFsync;
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
     private long lastCycleNs;
     private boolean areTimersDue;
@@ -251,8 +252,14 @@ public final class NodeAgent implements Agent {
     }
 
     private int apply(boolean isBusy) {
-        int workCount = applier.doWork();
+        int workCount = applier.doWork(acknowledgeFsync);
         return workCount + pipeline.afterApply(isBusy || workCount > 0, time.nanoTime());
+    }
+
+    private void acknowledgeFsync() {
+        advanceDurableIndex(time.nanoTime());
+        drainLog();
+        sendFirst();
     }
 
     private int supervise(long nowNs) {
