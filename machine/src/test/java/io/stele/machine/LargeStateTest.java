@@ -37,11 +37,13 @@ final class LargeStateTest {
         assertEquals(0, entryCount());
         fixture.ask(Request.get("read"));
         fixture.ask(Request.get("absent"));
-        fixture.ask(Request.put("read", "2"));
         assertEquals(2, entryCount());
+        fixture.ask(Request.put("read", "2"));
+        assertEquals(1, entryCount(), "the put has outdated its key's entry");
         assertEquals(
                 2,
                 ((Reply.Range) fixture.ask(Request.get("read"))).pairs().get(0).version());
+        assertEquals(2, entryCount());
         fixture.ask(Request.delete("read"));
         assertEquals(1, entryCount(), "the absent key's entry stays");
     }

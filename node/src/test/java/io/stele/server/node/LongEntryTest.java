@@ -7,9 +7,11 @@ import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.server.sim.SimThread;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -68,6 +70,31 @@ final class LongEntryTest {
             cluster.untilReady(joined);
             assertEquals("none", joined.getNow("k1", false));
             assertEquals(0, refused[0]);
+        }
+    }
+
+    @Test
+    void shouldActOnAnFsyncThatEndsDuringASliceOfApplies() {
+        try (SimCluster cluster = new SimCluster(1)) {
+            Member member = cluster.leader();
+            List<String> keys = List.of("a", "b");
+            keys.forEach(key -> member.putNow(key, "v"));
+            RequestCodec codec = new RequestCodec();
+            keys.forEach(key -> member.send(codec.buffer(), codec.encode(Request.delete(key), key.charAt(0))));
+            member.host.step(SimThread.NODE);
+            member.host.step(SimThread.SYNC);
+            List<Long> uncommitted = new ArrayList<>();
+            member.duringRemoval = () -> {
+                uncommitted.add(
+                        member.node.raft().lastIndex() - member.node.raft().commitIndex());
+                member.host.step(SimThread.SYNC);
+            };
+
+            member.put(1, "c", "v");
+            member.host.step(SimThread.NODE);
+
+            assertEquals(List.of(1L, 0L), uncommitted);
+            assertEquals(List.of("ok", "ok", "ok"), List.of(member.answer(), member.answer(), member.answer()));
         }
     }
 

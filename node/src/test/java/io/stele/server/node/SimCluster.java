@@ -89,6 +89,9 @@ public final class SimCluster implements AutoCloseable {
         /** Simulated time per key removal, during which the other members keep running. */
         public long removalNs;
 
+        /** Runs within the apply that deletes a key. */
+        Runnable duringRemoval = () -> {};
+
         /** The peer addresses that this member has configured. */
         public final Map<Long, PeerAddress> addresses = new HashMap<>();
 
@@ -196,6 +199,7 @@ public final class SimCluster implements AutoCloseable {
         }
 
         private void onRemoval() {
+            duringRemoval.run();
             if (removalNs > 0) {
                 nowNs += removalNs;
                 members.stream().filter(member -> member != this).forEach(Member::round);
