@@ -10,6 +10,7 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -35,6 +36,7 @@ final class BulkReceiver {
     /** Null unless an echo is due. */
     private InetSocketAddress prober;
 
+    private long heldSinceNs;
     private long receivedBytes;
 
     // The end of the furthest packet.
@@ -68,8 +70,13 @@ final class BulkReceiver {
         }
     }
 
-    /** Returns false if an echo was due already. This probe's echo replaces it. */
-    boolean onProbe(DirectBuffer probe, InetSocketAddress source) {
+    /**
+     * Returns false if an echo was due already. This probe's echo replaces it.
+     *
+     * @param emptyNs when the socket was last found empty
+     */
+    boolean onProbe(DirectBuffer probe, InetSocketAddress source, long emptyNs) {
+        heldSinceNs = emptyNs;
         LinkFrameDescriptor.begin(echoView, LinkFrameDescriptor.ECHO, StreamKind.BULK, sessionId);
         echoView.putBytes(TIME_OFFSET, probe, TIME_OFFSET, Long.BYTES);
         echoView.putBytes(SENT_OFFSET, probe, SENT_OFFSET, Long.BYTES);
@@ -80,7 +87,9 @@ final class BulkReceiver {
     }
 
     /** Follows the duty cycle of the probe, in which Aeron may still send a NAK for a gap that has just closed. */
-    void sendEcho() {
+    void sendEcho(long nowNs) {
+        long heldUs = Math.min(TimeUnit.NANOSECONDS.toMicros(nowNs - heldSinceNs), Integer.MAX_VALUE);
+        echoView.putInt(LinkFrameDescriptor.HELD_OFFSET, (int) heldUs, LITTLE_ENDIAN);
         replies.send(echo.clear(), StreamKind.BULK, sessionId, prober);
         prober = null;
     }

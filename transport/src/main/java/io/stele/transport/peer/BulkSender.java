@@ -37,7 +37,7 @@ final class BulkSender {
     private final int sessionId;
     private final RetransmitSender publication;
     private final Predicate<ByteBuffer> socket;
-    private final RoundTrips roundTrips = new RoundTrips();
+    private final QueueDelay queueDelay = new QueueDelay();
     private final CongestionWindow window;
     private final Retransmissions retransmissions = new Retransmissions();
     private final ByteBuffer probe = ByteBuffer.allocate(LinkFrameDescriptor.LENGTH);
@@ -56,7 +56,7 @@ final class BulkSender {
     private long resentAt;
 
     private long probedNs;
-    private long probeTimeoutNs = RoundTrips.TARGET_NS;
+    private long probeTimeoutNs = QueueDelay.TARGET_NS;
 
     /**
      * @param publication offers the packets of a range to {@link #send}, until one is not taken
@@ -67,7 +67,7 @@ final class BulkSender {
         this.sessionId = sessionId;
         this.publication = publication;
         this.socket = socket;
-        window = new CongestionWindow(datagramLength, roundTrips);
+        window = new CongestionWindow(datagramLength, queueDelay);
         creditedNs = nowNs - BURST_STEPS_MAX * STEP_NS;
     }
 
@@ -86,7 +86,7 @@ final class BulkSender {
     private boolean hasCapacity(long nowNs) {
         if (nowNs - creditedNs >= STEP_NS) {
             // A policer drops without a delay, so on a short path only the pace can keep a small window below its rate.
-            double bytesPerNs = (double) window.bytes() / Math.max(roundTrips.baseNs(), RoundTrips.TARGET_NS);
+            double bytesPerNs = (double) window.bytes() / Math.max(queueDelay.baseNs(), QueueDelay.TARGET_NS);
             creditBytes =
                     Math.min(creditBytes + bytesPerNs * (nowNs - creditedNs), bytesPerNs * BURST_STEPS_MAX * STEP_NS);
             creditedNs = nowNs;
@@ -107,12 +107,16 @@ final class BulkSender {
         }
     }
 
-    void onEcho(DirectBuffer echo, long nowNs) {
+    /** @param emptyNs when the socket was last found empty */
+    void onEcho(DirectBuffer echo, long emptyNs, long nowNs) {
+        long heldNs = nowNs
+                - emptyNs
+                + TimeUnit.MICROSECONDS.toNanos(echo.getInt(LinkFrameDescriptor.HELD_OFFSET, LITTLE_ENDIAN));
         long sentBefore = echo.getLong(SENT_OFFSET, LITTLE_ENDIAN);
         long roundTripNs = nowNs - echo.getLong(TIME_OFFSET, LITTLE_ENDIAN);
-        if (window.onEcho(sentBefore, echo.getLong(RECEIVED_OFFSET, LITTLE_ENDIAN), roundTripNs, nowNs)) {
+        if (window.onEcho(sentBefore, echo.getLong(RECEIVED_OFFSET, LITTLE_ENDIAN), roundTripNs, heldNs, nowNs)) {
             retransmissions.onEcho(sentBefore);
-            probeTimeoutNs = Math.min(roundTripNs, PROBE_TIMEOUT_NS_MAX) + RoundTrips.TARGET_NS;
+            probeTimeoutNs = Math.min(roundTripNs, PROBE_TIMEOUT_NS_MAX) + QueueDelay.TARGET_NS;
         }
     }
 
@@ -159,7 +163,7 @@ final class BulkSender {
         probedAt = window.sent();
         probedNs = nowNs;
         if (!socket.test(probe.clear())) {
-            probeTimeoutNs = RoundTrips.TARGET_NS;
+            probeTimeoutNs = QueueDelay.TARGET_NS;
         }
     }
 }

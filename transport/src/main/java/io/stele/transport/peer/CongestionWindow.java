@@ -27,7 +27,7 @@ final class CongestionWindow {
     private static final int EXCESS_DATAGRAMS_MAX = 8;
 
     private final int datagramLength;
-    private final RoundTrips roundTrips;
+    private final QueueDelay queueDelay;
     private double bytes = BYTES_INITIAL;
     private double excessLoss;
     private long receivedBytes;
@@ -38,9 +38,9 @@ final class CongestionWindow {
     private long limitedAt = -1;
     private long decreasedAt;
 
-    CongestionWindow(int datagramLength, RoundTrips roundTrips) {
+    CongestionWindow(int datagramLength, QueueDelay queueDelay) {
         this.datagramLength = datagramLength;
-        this.roundTrips = roundTrips;
+        this.queueDelay = queueDelay;
     }
 
     int bytes() {
@@ -70,12 +70,12 @@ final class CongestionWindow {
     }
 
     /** Takes the counts of an echo. Returns false if it is out of order, or of no probe of this stream. */
-    boolean onEcho(long sentBefore, long receivedBefore, long roundTripNs, long nowNs) {
+    boolean onEcho(long sentBefore, long receivedBefore, long roundTripNs, long heldNs, long nowNs) {
         if (sentBefore <= echoed || sentBefore > sent || roundTripNs < 0) {
             return false;
         }
         boolean wasLimited = limitedAt >= echoed;
-        roundTrips.add(roundTripNs, wasLimited, nowNs);
+        queueDelay.add(roundTripNs, heldNs, wasLimited, nowNs);
         // The receiver counts from the first probe on, and bytes sent before a decrease say nothing about its effect.
         if (echoed > 0 && echoed >= decreasedAt) {
             adjust(sentBefore - echoed, Math.max(0, receivedBefore - receivedBytes), wasLimited, nowNs);
@@ -88,14 +88,14 @@ final class CongestionWindow {
     private void adjust(long offered, long arrived, boolean wasLimited, long nowNs) {
         long lost = offered - arrived; // negative if an earlier probe has overtaken data
         excessLoss = Math.max(0, excessLoss + lost - offered * RANDOM_LOSS_MAX);
-        if (excessLoss > EXCESS_DATAGRAMS_MAX * datagramLength || (lost > 0 && roundTrips.hasStandingQueue(nowNs))) {
+        if (excessLoss > EXCESS_DATAGRAMS_MAX * datagramLength || (lost > 0 && queueDelay.hasStandingQueue(nowNs))) {
             double kept = Math.max(1 - DECREASE_MAX, (1 - DECREASE) * arrived / offered);
             bytes = Math.max(DATAGRAMS_MIN * datagramLength, Math.min(bytes, PeerDriver.WINDOW_MAX) * kept);
             decreasedAt = sent;
             excessLoss = 0;
         } else if (wasLimited) {
             double growth = decreasedAt == 0 ? 1 : GROWTH;
-            double perByte = datagramLength / bytes + (roundTrips.isLate() ? 0 : growth);
+            double perByte = datagramLength / bytes + (queueDelay.isLate() ? 0 : growth);
             bytes = Math.min(BYTES_MAX, bytes + Math.min(offered, arrived) * perByte);
         }
     }

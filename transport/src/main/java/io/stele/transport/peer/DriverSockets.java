@@ -20,6 +20,12 @@ final class DriverSockets implements AutoCloseable {
     static final class Socket {
         private volatile boolean isReadable;
         private Runnable endWatch;
+        private long emptyNs = System.nanoTime();
+
+        /** When a read last found nothing. The datagram that was read since may have waited from then on. */
+        long emptyNs() {
+            return emptyNs;
+        }
 
         boolean mayRead() {
             return isReadable;
@@ -27,6 +33,7 @@ final class DriverSockets implements AutoCloseable {
 
         void onRead(boolean wasEmpty) {
             if (wasEmpty) {
+                emptyNs = System.nanoTime();
                 isReadable = false; // a datagram that has arrived meanwhile is reported again
             }
         }

@@ -18,7 +18,7 @@ import org.agrona.MutableDirectBuffer;
  *   +-------------------------------+-------+-------+---------------+
  *  8|               0               |          session ID           |
  *   +-------------------------------+-------------------------------+
- * 16|           stream ID           |               0               |
+ * 16|           stream ID           | ECHO: microseconds held       |
  *   +-------------------------------+-------------------------------+
  *      PROBE and ECHO                    KNOCK_REQUEST
  * 24   the sender's time                 port, 2 bytes; at 26, 1 for IPv6
@@ -40,6 +40,9 @@ final class LinkFrameDescriptor {
 
     /** A reply that asks for a {@link Knock}. */
     static final short KNOCK_REQUEST = 0x5303;
+
+    /** The longest time that the probe may have spent in the receiver's socket and process. */
+    static final int HELD_OFFSET = 20;
 
     static final int TIME_OFFSET = 24;
     static final int SENT_OFFSET = 32;

@@ -175,7 +175,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
             bulk = new BulkReceiver(sessionId, this::sendReply);
             bulkReceivers.put(sessionId, bulk);
         }
-        if (bulk.onProbe(probe, source)) {
+        if (bulk.onProbe(probe, source, reads.emptyNs())) {
             probed.add(bulk);
         }
     }
@@ -183,7 +183,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     /** Follows each duty cycle. */
     void sendEchoes() {
         while (!probed.isEmpty()) {
-            probed.remove(probed.size() - 1).sendEcho();
+            probed.remove(probed.size() - 1).sendEcho(System.nanoTime());
         }
     }
 

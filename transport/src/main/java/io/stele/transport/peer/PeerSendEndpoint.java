@@ -112,7 +112,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             isDrained &= PublicationSender.drain(publications.get(i), clock.nanoTime());
         }
         if (bulk != null && !isSilent()) { // a silent peer may return as a release that refuses probes
-            layer.runWithin(bulk.endCycle(clock.nanoTime()));
+            layer.runWithin(bulk.endCycle(System.nanoTime()));
         }
         hasSent = false;
         bundle.flush(clock.nanoTime());
@@ -320,7 +320,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private void onReply(int length) {
         int sessionId = AeronFrames.sessionId(reply, 0);
         if (LinkFrameDescriptor.is(LinkFrameDescriptor.ECHO, reply, 0, length) && bulk != null && isBulk(sessionId)) {
-            bulk.onEcho(reply, clock.nanoTime());
+            bulk.onEcho(reply, reads.emptyNs(), System.nanoTime());
         } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.KNOCK_REQUEST, reply, 0, length)
                 && publications.stream().anyMatch(publication -> publication.sessionId() == sessionId)) {
             Knock.destinations(reply, connectAddress.getAddress()).forEach(to -> layer.knock(to, peer.counts()));

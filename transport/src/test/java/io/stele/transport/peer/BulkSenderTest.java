@@ -60,6 +60,19 @@ class BulkSenderTest {
     }
 
     @Test
+    void shouldNotTakeABusyReceiverForAQueue() {
+        SimulatedPath path = new SimulatedPath(1, 10_000, 1, MIB);
+        SimulatedPath.Stream stream = path.new Stream();
+        path.transfer(DATAGRAM, stream);
+        path.loss = 0.01;
+        path.readIntervalNs = 20 * MS;
+
+        double seconds = path.transfer(20 * MIB, stream);
+
+        assertTrue(seconds < 1.5, seconds + " s");
+    }
+
+    @Test
     void shouldSendAWholeWindowWithinARoundTripOnAFarLink() {
         SimulatedPath path = new SimulatedPath(1, 1000, 100, 4 * MIB);
         SimulatedPath.Stream stream = path.new Stream();
@@ -97,7 +110,7 @@ class BulkSenderTest {
             path.after(i * MS, () -> {
                 byte[] echo = new byte[LinkFrameDescriptor.LENGTH];
                 random.nextBytes(echo);
-                stream.sender.onEcho(new UnsafeBuffer(echo), path.nowNs);
+                stream.sender.onEcho(new UnsafeBuffer(echo), path.nowNs, path.nowNs);
                 stream.sender.onNak(random.nextInt(), random.nextInt() >> 12 << 4, random.nextInt());
             });
         }

@@ -30,6 +30,9 @@ final class SimulatedPath {
     /** Drops what a queue would, and delays nothing. */
     boolean isPolicer;
 
+    /** The receiving host reads its socket only at this interval. */
+    long readIntervalNs = 1;
+
     long offeredBytes;
     long nowNs;
 
@@ -74,13 +77,28 @@ final class SimulatedPath {
         offeredBytes += length;
         if ((freeNs - nowNs) * bytesPerSecond / 1e9 + length <= queueBytes && random.nextDouble() >= loss) {
             freeNs = Math.max(freeNs, nowNs) + (long) (length * 1e9 / bytesPerSecond);
-            after((isPolicer ? 0 : freeNs - nowNs) + roundTripNs / 2, arrival);
+            long arrivalNs = (isPolicer ? nowNs : freeNs) + roundTripNs / 2;
+            after(arrivalNs + Math.floorMod(-arrivalNs, readIntervalNs) - nowNs, arrival);
         }
     }
 
     private void back(Runnable arrival) {
         if (random.nextDouble() >= loss) {
             after(roundTripNs / 2, arrival);
+        }
+    }
+
+    private final class Reads {
+        private long previousNs;
+        private long latestNs;
+
+        /** Returns when the socket was last found empty. */
+        long read() {
+            if (latestNs != nowNs) {
+                previousNs = latestNs;
+                latestNs = nowNs;
+            }
+            return previousNs;
         }
     }
 
@@ -98,6 +116,8 @@ final class SimulatedPath {
         private int highest;
         private int complete;
         private long wakeNs;
+        private final Reads senderReads = new Reads();
+        private final Reads receiverReads = new Reads();
 
         Stream() {
             heartbeat();
@@ -135,8 +155,8 @@ final class SimulatedPath {
             } else {
                 UnsafeBuffer probe = copy(bytes);
                 forward(probe.capacity(), () -> {
-                    receiver.onProbe(probe, SOURCE);
-                    receiver.sendEcho();
+                    receiver.onProbe(probe, SOURCE, receiverReads.read());
+                    receiver.sendEcho(nowNs);
                 });
             }
             return true;
@@ -144,6 +164,7 @@ final class SimulatedPath {
 
         private void onData(int position, int length) {
             header.termId(FIRST_TERM_ID + position / PER_TERM).termOffset(position % PER_TERM * DATAGRAM);
+            receiverReads.read();
             receiver.onData(header, length, SOURCE);
             highest = Math.max(highest, position + length / DATAGRAM);
             arrived.set(position, position + length / DATAGRAM);
@@ -153,10 +174,11 @@ final class SimulatedPath {
         private void reply(ByteBuffer bytes) {
             NakFlyweight frame = new NakFlyweight(copy(bytes));
             back(() -> {
+                long emptyNs = senderReads.read();
                 if (frame.headerType() == HeaderFlyweight.HDR_TYPE_NAK) {
                     sender.onNak(frame.termId(), frame.termOffset(), frame.length());
                 } else {
-                    sender.onEcho(frame, nowNs);
+                    sender.onEcho(frame, emptyNs, nowNs);
                 }
                 cycle();
             });
