@@ -80,7 +80,9 @@ public final class WriteQueue {
 
     /** Where in the ring the newest bytes for a file position are; -1 if the file has them. Node thread. */
     int find(long position) {
-        for (long write = addedCount - 1, first = writtenCount; write >= first; write--) {
+        long first = writtenCount;
+        for (int i = (int) (addedCount - first) - 1; i >= 0; i--) {
+            long write = first + i;
             long skipped = position - positions[slot(write)];
             if (skipped >= 0 && skipped < lengths[slot(write)]) {
                 return offsets[slot(write)] + (int) skipped;
