@@ -10,15 +10,19 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECKey;
+import java.security.interfaces.RSAKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -27,6 +31,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -36,7 +41,7 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Signs certificates and revocation lists with an ECDSA key. This is the only class that needs Bouncy Castle. */
+/** Signs certificates and revocation lists. This is the only class that needs Bouncy Castle. */
 public final class CertificateSigner {
     /** Certificates are backdated by this much, for hosts whose clocks differ. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
@@ -55,15 +60,25 @@ public final class CertificateSigner {
     private final X500Name issuer;
     private final KeyPair keys;
 
+    /** The issuer's subject key identifier; null to derive it from the key. */
+    private final byte[] keyId;
+
     /** For an issuer whose own certificate this class makes. */
     public CertificateSigner(String commonName, KeyPair keys) {
         issuer = subject(Use.AUTHORITY, commonName);
         this.keys = keys;
+        keyId = null;
     }
 
     public CertificateSigner(X509Certificate authority, PrivateKey key) {
         issuer = X500Name.getInstance(authority.getSubjectX500Principal().getEncoded());
         keys = new KeyPair(authority.getPublicKey(), key);
+        byte[] extension = authority.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        keyId = extension == null
+                ? null
+                : SubjectKeyIdentifier.getInstance(
+                                ASN1OctetString.getInstance(extension).getOctets())
+                        .getKeyIdentifier();
     }
 
     public static KeyPair newKeys() {
@@ -91,7 +106,11 @@ public final class CertificateSigner {
             JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
             builder.addExtension(Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(key));
             builder.addExtension(
-                    Extension.authorityKeyIdentifier, false, ids.createAuthorityKeyIdentifier(keys.getPublic()));
+                    Extension.authorityKeyIdentifier,
+                    false,
+                    keyId == null
+                            ? ids.createAuthorityKeyIdentifier(keys.getPublic())
+                            : new AuthorityKeyIdentifier(keyId));
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isCa));
             builder.addExtension(
                     Extension.keyUsage,
@@ -127,7 +146,10 @@ public final class CertificateSigner {
     }
 
     private ContentSigner signer() throws OperatorCreationException {
-        return new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate());
+        String algorithm = keys.getPrivate() instanceof EdECKey edwards
+                ? edwards.getParams().getName()
+                : keys.getPrivate() instanceof RSAKey ? "SHA256withRSA" : "SHA256withECDSA";
+        return new JcaContentSignerBuilder(algorithm).build(keys.getPrivate());
     }
 
     private static X500Name subject(Use use, String commonName) {
