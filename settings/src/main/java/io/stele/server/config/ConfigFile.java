@@ -2,6 +2,7 @@ package io.stele.server.config;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -57,6 +60,7 @@ final class ConfigFile {
     private static final Set<String> LOG =
             Set.of("log-format", "log-outputs", "enable-log-rotation", "log-rotation-config-json");
 
+    private static final int LENGTH_MAX = 3 * 1024 * 1024;
     private static final int NO_BREAK_SPACE = 0xA0;
 
     private static final String DISCOVERY_SECTION = "discovery-config";
@@ -93,14 +97,47 @@ final class ConfigFile {
 
     /** Throws {@link ConfigException} with one line that says what is wrong, and where. */
     static ConfigFile read(String path) {
-        ConfigFile file = new ConfigFile(path);
+        return parse(path, readText(path));
+    }
+
+    static String readText(String path) {
         try (Reader reader = new UnicodeReader(Files.newInputStream(Path.of(path)))) {
-            Iterator<Node> documents = new Yaml().composeAll(reader).iterator(); // as in etcd, the first counts
-            file.take(documents.hasNext() ? documents.next() : null);
+            char[] chunk = new char[4096];
+            StringBuilder text = new StringBuilder();
+            for (int count = reader.read(chunk); count >= 0; count = reader.read(chunk)) {
+                if (text.append(chunk, 0, count).length() > LENGTH_MAX) {
+                    throw new IOException("it is too long");
+                }
+            }
+            return text.toString();
+        } catch (CharacterCodingException e) {
+            throw new ConfigException("--config-file: cannot read '" + path + "': it is not UTF-8 text");
         } catch (IOException e) {
             String cause = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
             throw new ConfigException("--config-file: cannot read '" + path + "': "
                     + (e instanceof NoSuchFileException ? "no such file" : cause));
+        }
+    }
+
+    /** As in etcd, the first document counts. Null if there is none. */
+    static Node root(String text) {
+        Iterator<Node> documents = new Yaml().composeAll(new StringReader(text)).iterator();
+        return documents.hasNext() ? documents.next() : null;
+    }
+
+    /** The flag that a key sets. {@code section} is empty at the top level. Null for a section of another kind. */
+    static String flagOf(String section, String key) {
+        String prefix = SECTIONS.get(lowerCase(section));
+        if (section.isEmpty()) {
+            return EtcdFlags.today(lowerCase(key));
+        }
+        return prefix == null ? null : flag(lowerCase(section), prefix, lowerCase(key));
+    }
+
+    static ConfigFile parse(String path, String text) {
+        ConfigFile file = new ConfigFile(path);
+        try {
+            file.take(root(text));
         } catch (MarkedYAMLException e) {
             String start = e.getContextMark() == null
                     ? ""
@@ -109,9 +146,7 @@ final class ConfigFile {
             throw new ConfigException(path + ", line " + (e.getProblemMark().getLine() + 1) + ": invalid YAML: "
                     + e.getProblem() + start + noBreakSpace(e.getProblemMark()));
         } catch (YAMLException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new ConfigException("--config-file: cannot read '" + path + "': "
-                    + (cause instanceof CharacterCodingException ? "it is not UTF-8 text" : cause.getMessage()));
+            throw new ConfigException("--config-file: cannot read '" + path + "': " + e.getMessage());
         }
         return file;
     }
@@ -126,6 +161,12 @@ final class ConfigFile {
     String value(String flag) {
         Setting setting = settings.get(flag);
         return setting == null ? null : setting.value();
+    }
+
+    SortedMap<String, String> values() {
+        SortedMap<String, String> values = new TreeMap<>();
+        settings.forEach((flag, setting) -> values.put(flag, setting.value()));
+        return values;
     }
 
     /** One line for each key that is ignored. */

@@ -31,6 +31,12 @@ public final class FlagDefaults implements IDefaultValueProvider {
         file = path == null || path.isEmpty() ? null : ConfigFile.read(path);
     }
 
+    FlagDefaults(ConfigFile file) {
+        environment = Map.of();
+        args = List.of();
+        this.file = file;
+    }
+
     @Override
     public String defaultValue(ArgSpec argument) {
         // Container images often set STELE_VERSION or ETCD_VERSION, which must not act as --version.
