@@ -383,6 +383,9 @@ public final class Server implements AutoCloseable {
                 // Catching up may take minutes, and each wake-up interrupts it.
                 LockSupport.parkNanos(listeners.listensEarly() ? READY_POLL_NS : WARM_UP_POLL_NS);
                 status = server.node.status();
+                if (status.led()) {
+                    settings.onCatchingUp().run();
+                }
             } while (!status.ready() && !server.isRemoved() && !status.duplicate() && !failed);
             if (!status.ready() || status.duplicate()) {
                 throw failed

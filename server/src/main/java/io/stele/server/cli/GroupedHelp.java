@@ -15,7 +15,7 @@ final class GroupedHelp {
 
     /** A flag belongs to the first topic that matches it. */
     private static final List<Topic> TOPICS = List.of(
-            new Topic("Member", "name|data-dir|wal-dir|config-file|host-(dir|cert-validity)"),
+            new Topic("Member", "name|data-dir|wal-dir|config-file|host-(dir|cert-validity|san|detected-address)"),
             new Topic(
                     "Client listeners",
                     "listen-client-.*|advertise-client-urls|cors|host-whitelist|enable-(v2|grpc.*)|grpc-snap.*"),

@@ -64,7 +64,7 @@ final class HostCredentialCommands {
 
         @Override
         public Integer call() throws IOException {
-            Host host = file.read();
+            Host host = file.withClearOutput().withCa();
             if (revokes) {
                 new TokenStore(host.directory()).revokeAll();
                 file.print("Revoked the tokens of " + host.config().name() + ".");
@@ -94,7 +94,7 @@ final class HostCredentialCommands {
 
         @Override
         public Integer call() throws IOException {
-            Host host = file.read();
+            Host host = file.withClearOutput().withCa();
             List<MemberRecord> members = new LocalAdmin(host).list();
             List<MemberRecord> found = members.stream()
                     .filter(member -> member.name().equals(name)
@@ -164,7 +164,7 @@ final class HostCredentialCommands {
                         "USER must have up to 64 letters, digits or characters of _.:@+-, and must not be ca or "
                                 + ClusterCa.MEMBER_NAME);
             }
-            Host host = file.read();
+            Host host = file.withCa();
             Path directory = out == null ? Path.of(user) : out;
             if (Files.exists(directory.resolve("ca.key"))) {
                 throw new ConfigException("--out: " + directory + " holds a CA; choose another directory");
@@ -190,7 +190,7 @@ final class HostCredentialCommands {
             CertificateFiles names = new CertificateFiles(Path.of(user + ".crt"), Path.of(user + ".key"));
             CertificateFiles files =
                     new CertificateFiles(directory.resolve(names.certFile()), directory.resolve(names.keyFile()));
-            X509Certificate issued = ClusterCa.load(host.directory()).issueClient(files, owner, user, lifetime);
+            X509Certificate issued = ClusterCa.loadNewest(host.directory()).issueClient(files, owner, user, lifetime);
             Contexts.write(directory.resolve("context"), owner, endpoints, Path.of("ca.crt"), names);
             file.print("Wrote " + files.certFile() + ", valid until "
                     + issued.getNotAfter().toInstant() + ", with its key, ca.crt and context.");
@@ -202,7 +202,7 @@ final class HostCredentialCommands {
             new SecureRandom().nextBytes(random);
             String password = HexFormat.of().formatHex(random);
             Path bundle = directory.resolve(user + ".p12");
-            X509Certificate issued = ClusterCa.load(host.directory())
+            X509Certificate issued = ClusterCa.loadNewest(host.directory())
                     .issueBrowser(bundle, owner, user, lifetime, password.toCharArray());
             file.print("Wrote a browser certificate, valid until "
                     + issued.getNotAfter().toInstant() + ".");

@@ -1,22 +1,31 @@
 package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
+import io.stele.server.config.ConfigText;
 import io.stele.server.config.EtcdFlags;
+import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.ServerOptions;
+import io.stele.server.host.Convergence;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostDirectory;
+import io.stele.server.host.SystemUser;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
 import io.stele.transport.GoDuration;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -34,11 +43,14 @@ final class HostFile {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
+    private boolean hasChanged;
+    private boolean keepsOutputClear;
+
     /** Reads server flags without this shell's environment, which the service does not have. */
-    static CommandLine parse(List<String> flags) {
+    static CommandLine parse(List<String> flags, CommandLine.IDefaultValueProvider defaults) {
         CommandLine command = Main.commandLine(flags);
         String[] today = EtcdFlags.today(command.getCommandSpec(), flags.toArray(String[]::new));
-        command.setDefaultValueProvider(ServerOptions.defaults(Map.of(), today));
+        command.setDefaultValueProvider(defaults);
         try {
             command.parseArgs(today);
         } catch (CommandLine.ParameterException e) {
@@ -47,14 +59,33 @@ final class HostFile {
         return command;
     }
 
+    /** The same host with other values of some flags. Null unsets a flag. */
+    static Host changed(Host host, Map<String, String> changes) {
+        Map<String, String> flags = new HashMap<>(host.flags());
+        flags.putAll(changes);
+        return hostOf(parse(List.of(), argument -> flags.get(nameOf(argument))));
+    }
+
+    private static String nameOf(ArgSpec argument) {
+        return argument instanceof OptionSpec option ? option.longestName().substring(2) : "";
+    }
+
     /** Its directory is null without {@code --host-dir}. */
     static Host hostOf(CommandLine server) {
         ServerOptions options = (ServerOptions) server.getMixins().get("options");
         Path directory = options.host().directory();
+        Map<String, String> flags = new HashMap<>();
+        for (OptionSpec option : server.getCommandSpec().options()) {
+            Object value = option.getValue();
+            if (value != null && !option.isMultiValue()) {
+                flags.put(nameOf(option), value.toString());
+            }
+        }
         return new Host(
                 options.fromFlags(),
                 directory == null ? null : new HostDirectory(directory),
-                options.host().certificateValidity());
+                options.host().certificateValidity(),
+                Map.copyOf(flags));
     }
 
     static Duration duration(String flag, String text) {
@@ -69,16 +100,52 @@ final class HostFile {
         return file.toAbsolutePath().normalize();
     }
 
+    /** Relative paths begin where the packaged service runs. */
+    CommandLine server(ConfigText settings) {
+        FlagDefaults values = settings.defaults();
+        return parse(List.of(), argument -> {
+            String value = values.defaultValue(argument);
+            if (!path().equals(Path.of(SystemdUnit.CONFIG_FILE))) {
+                return value;
+            }
+            return resolve(
+                    SystemdUnit.STATE_DIRECTORY,
+                    nameOf(argument),
+                    value == null && nameOf(argument).equals("data-dir") ? "stele.data" : value);
+        });
+    }
+
+    /** Makes the value absolute if it is a path. */
+    static String resolve(Path base, String flag, String value) {
+        return value != null && !value.isEmpty() && flag.matches(".*-(dir|file)") && !value.contains("://")
+                ? base.resolve(value).normalize().toString()
+                : value;
+    }
+
     CommandLine server() {
-        return parse(List.of("--config-file=" + path()));
+        return server(ConfigText.read(path()));
+    }
+
+    Host describe(ConfigText settings) {
+        return hostOf(server(settings));
+    }
+
+    /** The host directory that the settings name, or else the usual one. */
+    HostDirectory directoryOf(Host host) {
+        return host == null || host.directory() == null
+                ? new HostDirectory(path().resolveSibling("host"))
+                : host.directory();
     }
 
     /** Null without a file. Throws unless this user may change the host. */
     Host find() {
-        Host host = Files.notExists(path()) ? null : hostOf(server());
-        Path changed = host == null || host.directory() == null
+        return writable(Files.notExists(path()) ? null : hostOf(server()));
+    }
+
+    Host writable(Host host) {
+        Path changed = host == null || (host.directory() == null && !host.hasData())
                 ? path()
-                : host.directory().path();
+                : host.records().path().toAbsolutePath();
         while (Files.notExists(changed)) {
             changed = changed.getParent();
         }
@@ -88,15 +155,86 @@ final class HostFile {
         return host;
     }
 
-    /** A host that is set up, with valid certificates even if its member has long been stopped. */
-    Host read() throws IOException {
+    /** A member's host, also one that was installed by hand. */
+    Host member() {
         Host host = find();
-        if (host == null || host.directory() == null || !host.directory().isSetUp()) {
-            throw new ConfigException("neither 'stele init' nor 'stele join' has set up " + path()
-                    + "; run this command on a host where one has");
+        if (host == null || (host.directory() != null && !host.isSetUp())) {
+            throw notSetUp();
         }
-        host.renewCertificates(List.of());
         return host;
+    }
+
+    /** A converged host that has its CA, so its certificates are valid even if its member has long been stopped. */
+    Host withCa() throws IOException {
+        Host host = member();
+        if (!host.hasCa()) {
+            throw host.hasData()
+                    ? new ConfigException("this host does not have its CA's key; give it with 'stele init --ca-key'")
+                    : notSetUp();
+        }
+        return converge();
+    }
+
+    ConfigException notSetUp() {
+        return new ConfigException("neither 'stele init' nor 'stele join' has set up " + path()
+                + "; run this command on a host where one has");
+    }
+
+    /** Keeps other commands out. An installation by hand has only the lock of its data directory. */
+    Closeable lock(Host host) throws IOException {
+        return host.directory() == null ? () -> {} : host.directory().lock(SystemdUnit.account(path(), host));
+    }
+
+    Host converge() throws IOException {
+        return converge(ConfigText.read(path()));
+    }
+
+    /** Gives the host these settings, and all that follows from them. */
+    Host converge(ConfigText settings) throws IOException {
+        Host host = describe(settings);
+        convergence(host).run(settings, SystemdUnit.account(path(), host));
+        convergeUserContext(host, false);
+        return host;
+    }
+
+    Convergence convergence(Host host) {
+        return new Convergence(host, this::onChange, this::warn);
+    }
+
+    void convergeUserContext(Host host, boolean creates) throws IOException {
+        SystemUser user = host.hasCa() && SystemdUnit.isPackaged(path()) ? SystemUser.behindSudo() : null;
+        if (user != null) {
+            convergence(host).userContext(user, creates);
+        }
+    }
+
+    /** For a command whose output is a token: changes and warnings go to standard error. */
+    HostFile withClearOutput() {
+        keepsOutputClear = true;
+        return this;
+    }
+
+    void onChange(String change) {
+        hasChanged = true;
+        report("changed: " + change);
+    }
+
+    void warn(String warning) {
+        report("warning: " + warning);
+    }
+
+    void printIfUnchanged() {
+        if (!hasChanged) {
+            print("Nothing changed.");
+        }
+    }
+
+    private void report(String line) {
+        PrintWriter out = keepsOutputClear
+                ? spec.commandLine().getErr()
+                : spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
     }
 
     void print(String line) {

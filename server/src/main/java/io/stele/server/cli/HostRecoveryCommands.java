@@ -3,21 +3,23 @@ package io.stele.server.cli;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostLifecycle;
 import io.stele.server.host.LocalAdmin;
+import io.stele.server.host.MemberLists;
 import io.stele.server.host.SystemdUnit;
 import io.stele.server.host.TokenStore;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The commands that begin a new cluster on a host that is set up. The CA stays, and so do the clients' certificates.
+ * The commands that begin a new cluster on a host, also one that was installed by hand. The CA stays, and so do the
+ * clients' certificates. In a pod, {@link Subcommands#resolve} leads to {@link ClusterPodCommands} instead.
  */
 final class HostRecoveryCommands {
     private HostRecoveryCommands() {}
@@ -36,16 +38,22 @@ final class HostRecoveryCommands {
         private UnitOptions unit;
 
         void start(HostFile file, Host host, int otherCount) throws IOException, InterruptedException {
-            new TokenStore(host.directory()).revokeAll();
-            if (unit.start(file, host)) {
+            if (host.hasCa()) {
+                new TokenStore(host.directory()).revokeAll();
+            }
+            if (unit.of(file).start(host)) {
                 LocalAdmin admin = new LocalAdmin(host);
-                if (admin.list().size() > 1) {
+                if ((host.hasCa() ? admin.list() : MemberLists.own(host)).size() > 1) {
                     throw new IllegalStateException("the old cluster has a quorum again, so no new one was begun");
                 }
-                if (!admin.isAuthenticationEnabled()) {
-                    file.print("warning: authentication is off in this data, so every certificate has full access;"
+                if (host.hasCa() && !admin.isAuthenticationEnabled()) {
+                    file.warn("authentication is off in this data, so every certificate has full access;"
                             + " create the user root, and run 'stelectl auth enable'");
                 }
+            }
+            if (!host.hasCa()) {
+                file.print("To add another host, run 'stele reset' on it, and then 'stelectl member add'.");
+                return;
             }
             file.printJoinCommands(host, otherCount);
             if (otherCount > 0) {
@@ -59,8 +67,8 @@ final class HostRecoveryCommands {
             name = "recover",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "After the loss of a majority: continue the cluster from this host's data. Writes"
-                    + " that this member never received are lost.")
+            description = "After the loss of a majority: continue the cluster from this host's or pod's data."
+                    + " Writes that this member never received are lost.")
     static final class Recover implements Callable<Integer> {
         @Mixin
         private NewCluster cluster;
@@ -70,13 +78,26 @@ final class HostRecoveryCommands {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Host host = file.read();
-            Closeable lock = host.directory().lock(host.directory().owner());
+            Host host = file.member();
+            Closeable lock = file.lock(host);
             try (lock) {
-                int otherCount = host.members().size() - 1;
+                if (host.isSetUp() || host.hasData()) {
+                    file.converge();
+                }
                 HostLifecycle lifecycle = new HostLifecycle(host);
-                lifecycle.check(RecoveryRequest.Kind.RECOVER, cluster.lost);
-                cluster.unit.of(file).stop();
+                int otherCount = lifecycle.members().size() - 1;
+
+                SystemdUnit service = cluster.unit.of(file);
+                boolean wasRunning = service.isManaged() && lifecycle.needsStopForCheck() && service.stop();
+                try {
+                    lifecycle.check(RecoveryRequest.Kind.RECOVER, cluster.lost);
+                } catch (RuntimeException e) {
+                    if (wasRunning) {
+                        CloseHelper.close(e::addSuppressed, service::resume);
+                    }
+                    throw e;
+                }
+                service.stop();
                 lifecycle.requestRecovery(cluster.lost);
                 file.print("Accepted: when " + host.config().name()
                         + " is restarted within ten minutes, it becomes the only member.");
@@ -92,7 +113,7 @@ final class HostRecoveryCommands {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             showEndOfOptionsDelimiterInUsageHelp = true,
-            description = "Begin a new cluster on this host from its continuous backup, or from a snapshot."
+            description = "Begin a new cluster on this host or pod from its continuous backup, or a snapshot."
                     + " The host's present data is kept in a subdirectory.")
     static final class Restore implements Callable<Integer> {
         @Mixin
@@ -106,27 +127,28 @@ final class HostRecoveryCommands {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Host host = file.read();
+            Host host = file.member();
+            HostLifecycle lifecycle = new HostLifecycle(host);
             List<String> arguments = source.arguments(
-                    file.server().getCommandSpec(), host.self(), host.config().dataDirectory());
+                    file.server().getCommandSpec(),
+                    lifecycle.members().get(0),
+                    host.config().dataDirectory());
             arguments.add("--set-aside");
-            arguments.add("--former-member=" + host.directory().lineage());
+            arguments.add("--former-member=" + host.records().lineage());
             if (host.config().optional().walDirectory() != null) {
                 arguments.add("--wal-dir=" + host.config().optional().walDirectory());
             }
-            Closeable lock = host.directory().lock(host.directory().owner());
+            Closeable lock = file.lock(host);
             try (lock) {
-                int otherCount = host.members().size() - 1;
-                HostLifecycle lifecycle = new HostLifecycle(host);
+                file.converge();
+                int otherCount = lifecycle.members().size() - 1;
                 if (otherCount > 0) { // a sole member is its own quorum, and the restore needs it stopped
                     lifecycle.check(RecoveryRequest.Kind.RESTORE, cluster.lost);
                 }
                 SystemdUnit service = cluster.unit.of(file);
                 boolean wasRunning = service.stop();
                 int exitCode = Main.run(arguments.toArray(String[]::new));
-                for (Path directory : host.dataDirectories()) {
-                    host.directory().owner().takeAll(directory);
-                }
+                file.converge();
                 if (exitCode == 0) {
                     lifecycle.onRestored();
                     cluster.start(file, host, otherCount);

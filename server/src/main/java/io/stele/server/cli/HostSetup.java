@@ -1,39 +1,33 @@
 package io.stele.server.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.util.NetUtil;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.host.ClusterCa;
-import io.stele.server.host.Contexts;
+import io.stele.server.host.ClusterSettings;
+import io.stele.server.host.Convergence;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostDirectory;
-import io.stele.server.host.Owner;
+import io.stele.server.host.HostSettings;
 import io.stele.server.host.Preflight;
-import io.stele.server.host.SystemUser;
 import io.stele.server.host.SystemdUnit;
-import io.stele.storage.file.DiskFileStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.yaml.snakeyaml.Yaml;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The flags and steps that {@code stele init} and {@code stele join} share. */
+/** The flags and steps that {@code stele init}, {@code stele join} and {@code stele configure} share. */
 final class HostSetup {
-    private static final int PORT_DEFAULT = 2379;
+
     private static final int PORT_MAX = 65_532;
     private static final String RESERVED = "name|data-dir|host-dir|config-file|initial-.*|force-new-cluster|discovery.*"
             + "|peer-(cert-file|key-file|trusted-ca-file|cert-allowed-cn)";
@@ -74,7 +68,8 @@ final class HostSetup {
     @Option(
             names = "--set",
             paramLabel = "FLAG=VALUE",
-            description = "A server flag for the configuration, such as auto-compaction-retention=1h. Repeatable.")
+            description = "A server flag for the configuration, such as auto-compaction-retention=1h. An empty value"
+                    + " unsets it. Repeatable.")
     private final Map<String, String> moreSettings = new LinkedHashMap<>();
 
     @Option(
@@ -84,112 +79,200 @@ final class HostSetup {
             description = "Go on although these checks fail: tcp, udp, mtu, address, clock, disk.")
     private final List<String> ignoredChecks = new ArrayList<>();
 
-    /** Empty if the existing configuration stays. */
-    private final Map<String, String> settings = new LinkedHashMap<>();
+    @Mixin
+    private UnitOptions unit;
 
+    @Mixin
     private HostFile file;
-    private Owner owner;
 
-    /** The host as it will be. An earlier set-up's configuration stays, with its edits, unless a flag changes it. */
-    Host plan(HostFile configFile, Host existing, AddressSource source) throws IOException {
-        file = configFile;
+    private HostSettings settings;
+    private Host present;
+    private boolean isNameFixed;
+
+    HostFile file() {
+        return file;
+    }
+
+    HostSettings settings() {
+        return settings;
+    }
+
+    SystemdUnit service() {
+        return unit.of(file);
+    }
+
+    boolean isNameFixed() {
+        return isNameFixed;
+    }
+
+    /** Returns the host as it is; null without a configuration. Settings that a set-up host has lost come back. */
+    Host open() throws IOException {
         checkFlags();
-        owner = findOwner();
-        if (existing != null && existing.directory() == null && existing.hasData()) {
-            throw new ConfigException(file.path() + " belongs to a member that was set up by hand, with data in "
-                    + existing.config().dataDirectory()
-                    + "; to give that member up, stop it and move the directory away");
+        settings = new HostSettings(file.path());
+        present = describePresent();
+        HostDirectory directory = file.directoryOf(present);
+        if ((present == null || present.directory() == null)
+                && directory.isSetUp()
+                && !directory.setUpBy().equals(HostDirectory.SET_UP_BY_ADOPTION)) {
+            InitialMember self = directory.members().get(0);
+            settings.dropExample();
+            settings.putIfAbsent("name", self.name());
+            complete(self.peerUrls().get(0).host(), self.peerUrls().get(0).port() - 1);
+            present = file.describe(settings.text());
         }
-        if (existing != null && existing.directory() != null && !changesConfiguration()) {
-            return existing;
+        return present;
+    }
+
+    /** The host as it will be with a new member. A setting comes from a flag, the file or a default, in that order. */
+    Host planNewMember(AddressSource source) throws IOException {
+        boolean isFirst = present == null
+                || !present.flag("peer-cert-file")
+                        .equals(file.directoryOf(present).member().certFile().toString());
+        if (isFirst && (present == null || !present.hasData())) {
+            settings.dropExample();
         }
-        describe(address == null ? NetUtil.toAddressString(source.find()) : address.replaceAll("^\\[|]$", ""));
-        Host planned = planned();
+        isNameFixed = name != null || !settings.value("name").isEmpty();
+        if (isFirst || present.directory() == null) {
+            settings.putIfAbsent("name", hostName());
+            ListenUrl own = settings.peerUrl();
+            if (own != null) {
+                complete(own.host(), own.port() - 1);
+            } else if (address != null) {
+                complete(address, HostSettings.PORT_DEFAULT);
+            } else {
+                String detected = NetUtil.toAddressString(source.find());
+                complete(detected, HostSettings.PORT_DEFAULT);
+                settings.put(HostSettings.DETECTED_ADDRESS, detected);
+            }
+        }
+        Host planned = applyFlags();
         for (Path directory : planned.dataDirectories()) {
-            if (!planned.hasData()
-                    && (existing == null
-                            || existing.directory() == null
-                            || !existing.dataDirectories().contains(directory))) {
-                requireEmpty(directory);
+            boolean isOwn = present != null
+                    && present.directory() != null
+                    && present.dataDirectories().contains(directory);
+            if (!planned.hasData() && !isOwn && !Convergence.isUnused(directory)) {
+                throw new ConfigException(directory + " is not empty; choose a directory for the member alone");
             }
         }
         return planned;
     }
 
-    boolean changesConfiguration() {
-        return name != null || address != null || port != null || dataDirectory != null || !moreSettings.isEmpty();
-    }
-
-    boolean isNameFixed() {
-        return name != null || settings.isEmpty();
-    }
-
-    /** Takes what the cluster has decided. */
-    void adopt(String memberName, Duration certificateValidity) {
-        if (!settings.isEmpty()) {
-            settings.put("name", memberName);
-            settings.putIfAbsent("host-cert-validity", certificateValidity.toSeconds() + "s");
+    /** The host as it will be with the member that it has. */
+    Host planSameMember() throws IOException {
+        Host planned = applyFlags();
+        for (Path directory : planned.dataDirectories()) {
+            boolean lacksData = !planned.hasData() || Convergence.isUnused(directory);
+            if (present.hasData() && !present.dataDirectories().contains(directory) && lacksData) {
+                throw new ConfigException("the member's data is in " + present.dataDirectories()
+                        + "; stop it, move its files to " + directory + ", and run the command again");
+            }
         }
+        if (name != null
+                && present.members().stream()
+                        .skip(1)
+                        .anyMatch(other -> other.name().equals(name))) {
+            throw new ConfigException("the cluster already has a member named " + name);
+        }
+        preflight(planned).checkPorts(present);
+        return planned;
+    }
+
+    /** Gives the flags to the member that the host has. */
+    Host reconfigure() throws IOException {
+        Closeable lock = file.lock(planSameMember());
+        try (lock) {
+            return converge();
+        }
+    }
+
+    Host converge() throws IOException {
+        return file.converge(settings.text());
     }
 
     Preflight preflight(Host host) {
         return new Preflight(host, ignoredChecks, file::print);
     }
 
-    Closeable lock(Host host) throws IOException {
-        return host.directory().lock(owner);
+    /** A first set-up replaces the TLS and cluster settings that the file had. */
+    void keepPreviousFile() throws IOException {
+        if (present != null && !present.flag("peer-cert-file").equals(settings.value("peer-cert-file"))) {
+            Path kept = Path.of(file.path() + ".before-" + System.currentTimeMillis());
+            Files.copy(file.path(), kept, StandardCopyOption.COPY_ATTRIBUTES);
+            file.onChange("kept the previous configuration as " + kept);
+        }
     }
 
-    /** Writes the configuration and the certificates, and returns the host as the service will read it. */
-    Host write() throws IOException {
-        if (!settings.isEmpty()) {
-            String text = "# Any flag of `stele --help` can be set here, without its dashes.\n"
-                    + new Yaml().dumpAsMap(settings);
-            if (Files.exists(file.path()) && !Arrays.equals(Files.readAllBytes(file.path()), text.getBytes(UTF_8))) {
-                Path kept = Path.of(file.path() + ".before-" + System.currentTimeMillis());
-                Files.copy(file.path(), kept, StandardCopyOption.COPY_ATTRIBUTES);
-                file.print("Kept the previous configuration as " + kept + ".");
-            }
-            Owner.CALLER.write(file.path(), text, Owner.PUBLIC);
-        }
-        Host host = file.find();
-        host.renewCertificates(moreNames);
-        for (Path directory : host.dataDirectories()) {
-            Owner.CALLER.createDirectories(directory.toAbsolutePath().getParent(), Owner.PUBLIC_DIRECTORY);
-            owner.createDirectories(directory, Owner.PRIVATE_DIRECTORY);
-        }
+    /** After this, the new member can start. */
+    Host finish(Host host, List<InitialMember> members) throws IOException {
+        converge();
+        host.directory().saveMembers(members);
+        file.print("Set up member " + host.config().name() + " in " + file.path() + ".");
         return host;
     }
 
-    /** After this, the member can start. */
-    void complete(Host host, SystemdUnit unit, List<InitialMember> members) throws IOException {
-        for (Path directory : host.dataDirectories()) {
-            owner.takeAll(directory);
-        }
-        unit.allowWrites(host);
-        host.directory().saveMembers(members);
-        file.print("Set up member " + host.config().name() + " in " + file.path() + ".");
-    }
-
-    /** A home directory that root cannot write, as on NFS, does not fail the set-up. */
-    static void writeContexts(HostFile file, Host host) throws IOException {
-        Contexts.writeForHost(host);
-        if (!SystemdUnit.isPackaged(file.path())) {
+    /** How all three commands end. */
+    void start(Host host) throws IOException, InterruptedException {
+        file.convergeUserContext(host, true);
+        if (host.hasCa() && !SystemdUnit.isPackaged(file.path())) {
             file.print(
                     "For stelectl: export STELECTL_CONTEXT=" + host.directory().context());
-            return;
         }
-        SystemUser user = SystemUser.behindSudo();
+        service().start(host);
+        if (host.hasCa()) {
+            ClusterSettings.differences(host).forEach(file::warn);
+        }
+        file.printIfUnchanged();
+    }
+
+    /** A file may be usable only with what the command adds: certificates, or a corrected value. */
+    private Host describePresent() {
         try {
-            if (user != null && Contexts.writeForUser(host, user) == null) {
-                file.print("warning: the context of another cluster stays in " + user.home() + "; use 'sudo stelectl'");
-            }
-        } catch (IOException e) {
-            file.print("warning: cannot write a context in " + user.home() + " (" + e + "); use 'sudo stelectl'");
+            return file.find();
+        } catch (ConfigException e) {
+            Map<String, String> added = new HashMap<>(moreSettings);
+            added.putAll(Map.of("auto-tls", "true", "peer-auto-tls", "true"));
+            return file.writable(file.describe(settings.text().with(added)));
         }
+    }
+
+    private void complete(String host, int firstPort) {
+        settings.putIfAbsent(
+                "data-dir",
+                SystemdUnit.isPackaged(file.path())
+                        ? SystemdUnit.STATE_DIRECTORY.resolve("data")
+                        : file.path().resolveSibling("data"));
+        settings.completeAt(host, firstPort, file.directoryOf(present));
+    }
+
+    Host applyFlags() throws IOException {
+        if (name != null) {
+            settings.put("name", name);
+        }
+        if (dataDirectory != null) {
+            settings.put("data-dir", dataDirectory.toAbsolutePath().normalize());
+        }
+        if (address != null) {
+            settings.put(HostSettings.DETECTED_ADDRESS, "");
+        }
+        settings.followAddress();
+        settings.moveTo(address, port);
+        moreSettings.forEach(
+                (flag, value) -> settings.put(flag, HostFile.resolve(Path.of("").toAbsolutePath(), flag, value)));
+        settings.addNames(moreNames);
+        Host.items(settings.value("host-san")).forEach(each -> checkHost("host-san", each.replaceFirst("^\\*\\.", "")));
+        Host planned = file.describe(settings.text());
+        if (planned.peerUrl().address().isUnresolved()) {
+            throw new ConfigException(
+                    "--address: the name '" + planned.peerUrl().host() + "' does not resolve");
+        }
+        return planned;
     }
 
     private void checkFlags() {
+        if (address != null) {
+            address = address.replaceAll("^\\[|]$", "");
+            checkHost("--address", address);
+        }
         if (name != null && !name.matches(Host.NAME_PATTERN)) {
             throw new ConfigException("--name must consist of letters, digits, dots, dashes and underscores");
         }
@@ -203,86 +286,25 @@ final class HostSetup {
             if (flag.matches(RESERVED)) {
                 throw new ConfigException("--set cannot change " + flag + ", which this command chooses");
             }
+            String value = moreSettings.get(flag);
+            if (!value.isEmpty()) {
+                HostFile.parse(List.of("--" + flag + "=" + value), null);
+            }
+            if (flag.endsWith("-file")
+                    && !flag.equals("audit-log-file")
+                    && !value.isEmpty()
+                    && !Files.isReadable(Path.of(value))) {
+                throw new ConfigException("--set " + flag + ": cannot read " + value);
+            }
         }
         moreNames.forEach(each -> checkHost("--san", each.replaceFirst("^\\*\\.", "")));
     }
 
-    /** Returns whether it is an IP address. */
-    private static boolean checkHost(String flag, String host) {
+    private static void checkHost(String flag, String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal == null ? !host.matches(Host.NAME_PATTERN) : literal.isAnyLocalAddress()) {
             throw new ConfigException(flag + " must be one IP address or DNS name, without a port; got '" + host + "'");
         }
-        return literal != null;
-    }
-
-    /** The service's user gets all that is in it. A member that failed to start has left only its lock. */
-    private static void requireEmpty(Path directory) throws IOException {
-        try (Stream<Path> entries = Files.exists(directory) ? Files.list(directory) : Stream.empty()) {
-            if (entries.map(entry -> entry.getFileName().toString())
-                    .anyMatch(entry -> !entry.equals("lock") && !DiskFileStore.isFileSystems(entry))) {
-                throw new ConfigException(directory + " is not empty; choose a directory for the member alone");
-            }
-        }
-    }
-
-    private Owner findOwner() throws IOException {
-        if (!SystemdUnit.isPackaged(file.path())) {
-            return Files.exists(file.path().getParent()) ? Owner.of(file.path().getParent()) : Owner.CALLER;
-        }
-        SystemUser user = SystemUser.named(SystemdUnit.USER);
-        if (user == null) {
-            throw new ConfigException(
-                    "the service's user does not exist; install the package, or run 'useradd --system stele'");
-        }
-        return user.owner();
-    }
-
-    private void describe(String host) throws IOException {
-        // Debian resolves a host's own name to a loopback address.
-        String bound = checkHost("--address", host) ? host : "0.0.0.0";
-        int first = port == null ? PORT_DEFAULT : port;
-        HostDirectory directory = new HostDirectory(file.path().resolveSibling("host"));
-        Path usualData = SystemdUnit.isPackaged(file.path())
-                ? Path.of("/var/lib/stele/data")
-                : file.path().resolveSibling("data");
-        settings.put("name", name == null ? hostName() : name);
-        settings.put(
-                "data-dir",
-                (dataDirectory == null
-                                ? usualData
-                                : dataDirectory.toAbsolutePath().normalize())
-                        .toString());
-        settings.put("host-dir", directory.path().toString());
-        settings.put("listen-client-urls", https(bound, first));
-        settings.put("advertise-client-urls", https(host, first));
-        settings.put("listen-peer-urls", https(bound, first + 1));
-        settings.put("initial-advertise-peer-urls", https(host, first + 1));
-        settings.put("listen-metrics-urls", new ListenUrl(bound, first + 2).toString());
-        settings.put("initial-cluster-state", "existing");
-        settings.put("max-learners", "4");
-        for (String prefix : List.of("", "peer-")) {
-            settings.put(prefix + "cert-file", directory.member().certFile().toString());
-            settings.put(prefix + "key-file", directory.member().keyFile().toString());
-            settings.put(prefix + "trusted-ca-file", directory.caCertificate().toString());
-            settings.put(prefix + "client-cert-auth", "true");
-        }
-        settings.put("peer-cert-allowed-cn", ClusterCa.MEMBER_NAME);
-        settings.putAll(moreSettings);
-    }
-
-    private Host planned() {
-        Host host = HostFile.hostOf(HostFile.parse(settings.entrySet().stream()
-                .map(each -> "--" + each.getKey() + "=" + each.getValue())
-                .toList()));
-        if (host.peerUrl().address().isUnresolved()) {
-            throw new ConfigException("--address: the name '" + address + "' does not resolve");
-        }
-        return host;
-    }
-
-    private static String https(String host, int port) {
-        return new ListenUrl(host, port, ListenUrl.Scheme.HTTPS).toString();
     }
 
     private static String hostName() throws IOException {

@@ -1,9 +1,11 @@
 package io.stele.server.cli;
 
 import io.stele.server.Server;
+import io.stele.server.config.ConfigException;
 import io.stele.server.config.LaunchSettings;
 import io.stele.server.directory.SetAside;
 import io.stele.server.directory.WalDirectory;
+import io.stele.server.host.Adoption;
 import io.stele.server.host.ClusterCa;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostAddress;
@@ -11,6 +13,7 @@ import io.stele.server.host.HostDirectory;
 import io.stele.server.host.LocalAdmin;
 import io.stele.server.host.Preflight;
 import io.stele.server.platform.NativeLibraries;
+import io.stele.transport.tls.Pem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code stele init}. The bootstrap happens in this process, so the service needs no setting that could repeat it. */
 @Command(
@@ -30,7 +32,8 @@ import picocli.CommandLine.Model.OptionSpec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Set up this host as the first member of a new cluster, with mutual TLS and"
-                + " authentication, and print the commands that add the others.")
+                + " authentication, and print the commands that add the others. Adopts a member that was"
+                + " installed by hand. On a host that is set up, it applies its flags.")
 final class InitCommand implements Callable<Integer> {
     private static final int USUAL_MEMBER_COUNT = 3;
 
@@ -38,38 +41,69 @@ final class InitCommand implements Callable<Integer> {
     private HostSetup setup;
 
     @Mixin
-    private UnitOptions unit;
-
-    @Mixin
-    private HostFile file;
+    private OwnCaOptions ca;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Host planned = setup.plan(file, file.find(), HostAddress::find);
-        if (planned.directory().isSetUp()) {
-            checkRepeatable(file.read());
-            file.print("This host is already set up, and stays as " + file.path() + " describes it.");
+        Host present = setup.open();
+        Host host;
+        if (present != null && present.hasData() && needsAdoption(present)) {
+            host = adopt(present);
+        } else if (present != null && present.isSetUp()) {
+            checkRepeatable(present);
+            setup.file().print("This host is already set up.");
+            host = setup.reconfigure();
         } else {
-            create(planned);
+            host = create(setup.planNewMember(HostAddress::find));
         }
-        Host host = file.read();
-        HostSetup.writeContexts(file, host);
-        unit.start(file, host);
-        file.printJoinCommands(host, USUAL_MEMBER_COUNT - host.members().size());
+        setup.start(host);
+        if (host.hasCa()) {
+            setup.file()
+                    .printJoinCommands(host, USUAL_MEMBER_COUNT - host.members().size());
+        }
         return 0;
     }
 
-    private static void checkRepeatable(Host host) throws IOException {
-        if (!host.hasData() || !host.directory().setUpBy().equals(HostDirectory.SET_UP_BY_INIT)) {
+    private boolean needsAdoption(Host host) {
+        return host.directory() == null
+                || (ca.key() != null
+                        && !host.directory()
+                                .member()
+                                .certFile()
+                                .equals(host.config().peerTls().certFile()));
+    }
+
+    private void checkRepeatable(Host host) throws IOException {
+        if (!setup.planSameMember().hasData()) {
             throw new IllegalStateException(
                     "this host already belongs to a cluster; if it has lost its data, start the service"
-                            + " to copy it from the others, or run 'stele restore'; to give the cluster up, stop"
-                            + " the service and delete " + host.directory().path() + " and "
-                            + host.config().dataDirectory());
+                            + " to copy it from the others, or run 'stele restore'; to give the cluster up, run"
+                            + " 'stele reset'");
+        }
+        if (ca.key() != null
+                && !Pem.privateKey(ca.key())
+                        .equals(Pem.privateKey(host.directory().caKey()))) {
+            throw new ConfigException("--ca-key: the cluster has another CA; change it with 'stele replace-ca'");
         }
     }
 
-    private void create(Host planned) throws IOException {
+    private Host adopt(Host present) throws IOException {
+        Adoption adoption = new Adoption(present, setup.file().directoryOf(present), ca.key(), setup.settings());
+        Host planned = setup.planSameMember();
+        Closeable lock = setup.file().lock(planned);
+        try (lock) {
+            setup.keepPreviousFile();
+            adoption.install(planned);
+            Host host = setup.converge();
+            setup.file()
+                    .print("Adopted member " + host.config().name()
+                            + (host.hasCa() ? "." : "; you go on issuing its certificates."));
+            return host;
+        }
+    }
+
+    private Host create(Host planned) throws IOException {
+        ClusterCa.Authority own = ca.read();
         if (planned.hasData() && !planned.directory().setUpBy().equals(HostDirectory.SET_UP_BY_INIT)) {
             throw new IllegalStateException(planned.config().dataDirectory()
                     + " holds a member's data; move it away, or choose another --data-dir");
@@ -77,39 +111,37 @@ final class InitCommand implements Callable<Integer> {
         Preflight preflight = setup.preflight(planned);
         preflight.checkHost();
         preflight.conclude();
-        Closeable lock = setup.lock(planned);
+        Closeable lock = setup.file().lock(planned);
         try (lock) {
+            setup.keepPreviousFile();
             planned.directory().beginSetUp(HostDirectory.SET_UP_BY_INIT);
             if (!planned.hasData()) {
-                ClusterCa.create(planned.directory(), Instant.now());
+                ClusterCa.install(planned.directory(), own == null ? ClusterCa.Authority.create(Instant.now()) : own);
             }
-            Host host = setup.write();
+            Host host = setup.converge();
             Path data = host.config().dataDirectory();
             Path wal = host.config().optional().walDirectory();
             if (!host.hasData() || (wal != null && !Files.exists(data.resolve("separate-wal")))) {
                 SetAside.restore(data, wal, staging -> bootstrap(host, staging));
                 WalDirectory.moveTo(wal == null ? data : wal, data);
             }
-            setup.complete(host, unit.of(file), List.of(host.self()));
+            return setup.finish(host, List.of(host.self()));
         }
     }
 
     /** Runs the member until authentication is on, without the settings that would leave files of root elsewhere. */
-    private Path bootstrap(Host host, Path staging) {
+    private static Path bootstrap(Host host, Path staging) {
         List<String> flags = new ArrayList<>(List.of("--data-dir=" + staging));
-        for (OptionSpec option : file.server().getCommandSpec().options()) {
-            Object value = option.getValue();
-            if (value != null
-                    && option.longestName()
-                            .matches("--(name|(listen|advertise)-client-urls|initial-advertise-peer-urls"
-                                    + "|(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth)|feature-level-max"
-                                    + "|wal-segment-.*)")) {
-                flags.add(option.longestName() + "=" + value);
+        host.flags().forEach((flag, value) -> {
+            if (flag.matches("name|(listen|advertise)-client-urls|initial-advertise-peer-urls"
+                    + "|(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth)|feature-level-max"
+                    + "|wal-segment-.*")) {
+                flags.add("--" + flag + "=" + value);
             }
-        }
+        });
         LogSetup.level("error");
         NativeLibraries.chooseDirectory(staging);
-        Server server = Main.launch(HostFile.hostOf(HostFile.parse(flags)).config(), new LaunchSettings());
+        Server server = Main.launch(HostFile.hostOf(HostFile.parse(flags, null)).config(), new LaunchSettings());
         try (server) {
             new LocalAdmin(host).enableAuthentication();
             return staging;

@@ -1,23 +1,28 @@
 package io.stele.server.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.stele.server.config.ConfigException;
+import io.stele.server.config.ConfigText;
 import io.stele.server.directory.SetAside;
+import io.stele.server.host.Convergence;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.JoinClient;
 import io.stele.server.host.JoinToken;
+import io.stele.server.host.Owner;
 import io.stele.server.host.Preflight;
 import io.stele.server.host.SystemdUnit;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.concurrent.Callable;
 import org.agrona.CloseHelper;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +34,8 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Check this host's network, clock and disk, and add it to the cluster that issued"
-                + " the token. If it fails or is interrupted, run it again.")
+                + " the token. If it fails or is interrupted, run it again. On a member of that"
+                + " cluster, it applies its flags.")
 final class JoinCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
@@ -52,68 +58,103 @@ final class JoinCommand implements Callable<Integer> {
     @Mixin
     private HostSetup setup;
 
-    @Mixin
-    private UnitOptions unit;
-
-    @Mixin
-    private HostFile file;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         JoinToken token = token();
-        Host existing = file.find();
-        HostDirectory directory = existing == null ? null : existing.directory();
-        if (directory != null && directory.isSetUp() && directory.setUpBy().equals(token.id())) {
-            file.print("This host has already joined with this token, and stays as " + file.path() + " describes it.");
+        Host present = setup.open();
+        if (present != null && present.isSetUp() && hasJoined(token, present)) {
+            setup.file().print("This host has already joined the cluster, so the token is not used.");
+            setup.start(setup.reconfigure());
         } else {
-            join(token, existing);
+            setup.start(join(token, present));
         }
-        Host host = file.read();
-        HostSetup.writeContexts(file, host);
-        unit.start(file, host);
         return 0;
     }
 
-    private void join(JoinToken token, Host existing) throws IOException {
-        Host planned = setup.plan(file, existing, () -> JoinClient.sourceAddress(token));
+    /** A copy of a member's host joins under another name, or with {@code --set-aside} at another address. */
+    private boolean hasJoined(JoinToken token, Host present) throws IOException {
+        if (present.directory().setUpBy().equals(token.id())) {
+            return true;
+        }
+        Host planned = setup.applyFlags();
+        if (!planned.config().name().equals(present.config().name())
+                || (setsAside && !planned.peerUrl().equals(present.peerUrl()))) {
+            return false;
+        }
+        setup.file().convergence(present).credentials(false);
+        return JoinClient.isMember(token, present);
+    }
+
+    private Host join(JoinToken token, Host present) throws IOException, InterruptedException {
+        Host planned = setup.planNewMember(() -> JoinClient.sourceAddress(token));
         JoinClient cluster = new JoinClient(token, planned, setup.isNameFixed());
-        Host former = existing != null && existing.hasData() ? existing : planned;
+        Host former = present != null && present.hasData() ? present : planned;
         if (former.hasData() && !setsAside) {
             throw new IllegalStateException(former.config().dataDirectory()
                     + " holds a member's data; to stop that member and keep its data in a subdirectory,"
                     + " add --set-aside");
         }
-        SystemdUnit service = unit.of(file);
-        boolean wasRunning = planned.directory().isSetUp() && service.stop(); // the checks need its ports
+        cluster.inherit(setup.settings());
+        SystemdUnit service = setup.service();
+        boolean resumes = (former.isSetUp() || former.hasData()) && service.stop(); // the checks need its ports
         try {
             Preflight preflight = setup.preflight(planned);
             preflight.checkHost();
             cluster.checkMembers(preflight);
             preflight.conclude();
-            install(token, planned, cluster);
+            if (former.isRunning()) {
+                throw new IllegalStateException(
+                        "a member still runs in " + former.config().dataDirectory() + "; stop it");
+            }
+            Closeable lock = setup.file().lock(planned);
+            try (lock) {
+                setup.keepPreviousFile();
+                if (cluster.mayReplace()) {
+                    tryOut(service);
+                }
+                JoinClient.Admitted admitted = cluster.admit();
+                resumes = false;
+                return install(token, planned.directory(), admitted);
+            }
         } catch (IOException | RuntimeException e) {
-            if (wasRunning && planned.directory().isSetUp()) {
+            if (resumes) {
                 CloseHelper.close(e::addSuppressed, service::resume);
             }
             throw e;
         }
     }
 
-    private void install(JoinToken token, Host planned, JoinClient cluster) throws IOException {
-        Closeable lock = setup.lock(planned);
-        try (lock) {
-            JoinClient.Admitted admitted = cluster.admit();
-            planned.directory().beginSetUp(token.id());
-            admitted.installCa(planned.directory());
-            setup.adopt(admitted.members().get(0).name(), cluster.certificateValidity());
-            Host host = setup.write();
-            // Restoring nothing sets aside whatever there is, also what an interrupted run has left.
-            SetAside.restore(
-                    host.config().dataDirectory(),
-                    host.config().optional().walDirectory(),
-                    staging -> staging.toFile().mkdir());
-            setup.complete(host, unit.of(file), admitted.members());
+    /** The service needs the new settings for its trial. The host gets them for good only once it is admitted. */
+    private void tryOut(SystemdUnit service) throws IOException, InterruptedException {
+        HostFile file = setup.file();
+
+        ConfigText wanted = setup.settings().text();
+        Host host = file.describe(wanted);
+        Owner account = SystemdUnit.account(file.path(), host);
+        try {
+            file.convergence(host).system(wanted, account);
+            if (service.isManaged()) {
+                service.tryOut(host);
+            } else {
+                LogSetup.level("error");
+                Main.tryOut(HostFile.changed(host, Collections.singletonMap("audit-log-file", null)));
+            }
+            file.print("ok: the member can start");
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + "; the cluster is unchanged, and the token is still valid", e);
+        } finally {
+            ConfigText before = new ConfigText(file.path(), wanted.text()).replacedBy(wanted.original());
+            new Convergence(host, change -> {}, file::warn).configuration(before, account);
         }
+    }
+
+    private Host install(JoinToken token, HostDirectory directory, JoinClient.Admitted admitted) throws IOException {
+        directory.beginSetUp(token.id());
+        admitted.installCa(directory);
+        setup.settings().put("name", admitted.members().get(0).name());
+        Host host = setup.converge();
+        SetAside.all(host.config().dataDirectory(), host.config().optional().walDirectory());
+        return setup.finish(host, admitted.members());
     }
 
     private JoinToken token() {
@@ -121,11 +162,14 @@ final class JoinCommand implements Callable<Integer> {
             throw new ConfigException("give either a token or --token-file; 'stele token' on a member prints one");
         }
         if (tokenText != null) {
-            return JoinToken.parse(tokenText.strip());
+            return JoinToken.parse(tokenText.replace("\uFEFF", "").strip());
         }
         try (InputStream in = tokenFile.equals("-") ? System.in : Files.newInputStream(Path.of(tokenFile))) {
-            String text = new String(in.readNBytes(JoinToken.LENGTH_MAX), UTF_8);
-            return JoinToken.parse(text.strip().replaceFirst("^stele join ", ""));
+            StringWriter text = new StringWriter();
+            // Editors on Windows write a byte order mark, and PowerShell writes UTF-16.
+            new UnicodeReader(new ByteArrayInputStream(in.readNBytes(Character.BYTES * JoinToken.LENGTH_MAX)))
+                    .transferTo(text);
+            return JoinToken.parse(text.toString().strip().replaceFirst("^stele join ", ""));
         } catch (IOException e) {
             throw new ConfigException("--token-file: cannot read '" + tokenFile + "': "
                     + (e instanceof NoSuchFileException ? "no such file" : e));

@@ -15,6 +15,7 @@ import io.stele.server.config.Version;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostLifecycle;
 import io.stele.server.host.RunningHost;
+import io.stele.server.host.ServiceTrial;
 import io.stele.server.lifecycle.RunningPod;
 import io.stele.server.network.ClientListeners;
 import io.stele.server.node.agent.FailStop;
@@ -117,13 +118,15 @@ public final class Main implements Callable<Integer> {
     private boolean version;
 
     private volatile int exitCode;
+    private Readiness readiness;
     private Consumer<Server> onLaunched = server -> {};
 
     /** Null unless {@code stele cluster start} runs the member. */
     private RunningPod pod;
 
     /** Runs the command line and ends the process with its exit code. */
-    public static void main(String[] args) {
+    public static void main(String[] given) {
+        String[] args = Subcommands.resolve(given, System.getenv());
         boolean isServer = !Subcommands.isFirst(List.of(args));
         CompletableFuture<Void> prepared =
                 CompletableFuture.runAsync(() -> prepare(isServer), task -> new Thread(task, "stele-set-up").start());
@@ -278,7 +281,10 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        LaunchSettings settings = options.launchSettings().inviting(() -> pod != null && pod.isInviting());
+        readiness = new Readiness();
+        LaunchSettings settings = options.launchSettings()
+                .onCatchingUp(readiness::onLeader)
+                .inviting(() -> pod != null && pod.isInviting());
         ServerConfig config = configure();
         if (config.cluster().forcesNew() && pod == null) { // a recovery command sets the flag for one start only
             log().warn("remove --force-new-cluster before the next start: it would remove every member added since,"
@@ -286,7 +292,9 @@ public final class Main implements Callable<Integer> {
         }
         CountDownLatch ended = new CountDownLatch(1);
         try {
-            return options.host().directory() == null ? serve(config, settings, ended) : serveHost(settings, ended);
+            return options.host().directory() == null
+                    ? serve(followRequest(config), settings, ended)
+                    : serveHost(settings, ended);
         } finally {
             LogSetup.close();
             ended.countDown();
@@ -350,9 +358,33 @@ public final class Main implements Callable<Integer> {
         }
     }
 
+    /** For a member that was installed by hand, after {@code stele recover}. */
+    private ServerConfig followRequest(ServerConfig config) throws IOException {
+        if (!HostLifecycle.hasRequest(config.dataDirectory())
+                || !new HostLifecycle(HostFile.hostOf(command.commandLine())).takeRecoveryRequest()) {
+            return config;
+        }
+        command.findOption("--force-new-cluster").setValue(true);
+        return options.fromFlags();
+    }
+
+    static void tryOut(Host host) throws IOException {
+        NativeLibraries.chooseDirectory(host.config().dataDirectory());
+        ServiceTrial.run(
+                host,
+                flags -> launch(HostFile.changed(host, flags).config(), new LaunchSettings())
+                        .close());
+    }
+
     /** Whatever its flags say, such a member never bootstraps. */
     private int serveHost(LaunchSettings settings, CountDownLatch ended) throws IOException, InterruptedException {
         Host host = HostFile.hostOf(command.commandLine());
+        if (ServiceTrial.isRequested(host.directory())) {
+            log().info("this start is a trial for 'stele join', with scratch data");
+            tryOut(host);
+            readiness.onServing();
+            return 0;
+        }
         try (RunningHost running = new RunningHost(host)) {
             HostLifecycle.Start start = new HostLifecycle(host).awaitStart();
             command.findOption("--initial-cluster").setValue(start.initialCluster());
@@ -367,18 +399,19 @@ public final class Main implements Callable<Integer> {
 
     private int serve(ServerConfig config, LaunchSettings settings, CountDownLatch ended) throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
-        String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
+
         boolean hasPeers = config.cluster().isListening();
         if (hasPeers) {
             ThreadScheduling.deferStartUpAndCompilers(); // other members may be serving clients on the same CPUs
         }
         Server server = launch(config, settings);
+        readiness.onLaunched();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
             onLaunched.accept(server);
             try {
                 if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {
-                    announce(server, notifySocket);
+                    announce(server);
                     if (!hasPeers) {
                         ThreadScheduling.deferStartUpAndCompilers(); // it loads a library, which would delay the start
                     }
@@ -396,7 +429,7 @@ public final class Main implements Callable<Integer> {
             }
             exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
             log().info(reason(server));
-            SystemdNotifier.send(notifySocket, "STOPPING=1");
+            readiness.onStopping();
         } catch (RuntimeException | Error e) {
             halt("shutdown", e);
         }
@@ -404,7 +437,7 @@ public final class Main implements Callable<Integer> {
         return exitCode;
     }
 
-    private static void announce(Server server, String notifySocket) {
+    private void announce(Server server) {
         log().info("serving client requests on {}", server.clientUrls());
         if (!server.httpUrls().isEmpty()) {
             log().info("serving HTTP requests on {}", server.httpUrls());
@@ -413,7 +446,7 @@ public final class Main implements Callable<Integer> {
             log().info("serving health and metrics on {}", server.metricsUrls());
         }
         log().info(READY);
-        SystemdNotifier.send(notifySocket, "READY=1");
+        readiness.onServing();
     }
 
     /** An error would leave the threads that did start running, and so the process alive without serving. */

@@ -40,7 +40,7 @@ record PodSettings(int self, Volume volume, Surveyor surveyor, ServerConfig conf
         CommandSpec server = command.getCommandSpec();
         ServerConfig config = ((ServerOptions) command.getMixins().get("options")).toConfig();
         if (config.cluster().forcesNew()) {
-            throw new ConfigException("remove --force-new-cluster, and use 'stele cluster recover' instead");
+            throw new ConfigException("remove --force-new-cluster, and use 'stele recover' instead");
         }
         if (!config.cluster().isListening()) {
             throw new ConfigException("--listen-peer-urls must be set, so that the other pods reach this member");

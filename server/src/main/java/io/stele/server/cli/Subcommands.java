@@ -10,9 +10,12 @@ final class Subcommands {
     private static final List<Map.Entry<String, Class<?>>> FOR_HOSTS = List.of(
             Map.entry("init", InitCommand.class),
             Map.entry("join", JoinCommand.class),
+            Map.entry("configure", ConfigureCommand.class),
             Map.entry("token", HostCredentialCommands.Token.class),
             Map.entry("replace", HostCredentialCommands.Replace.class),
             Map.entry("certificate", HostCredentialCommands.ClientCertificate.class),
+            Map.entry("replace-ca", ReplaceCaCommand.class),
+            Map.entry("reset", ResetCommand.class),
             Map.entry("continue", ContinueCommand.class),
             Map.entry("recover", HostRecoveryCommands.Recover.class),
             Map.entry("restore", HostRecoveryCommands.Restore.class));
@@ -30,6 +33,20 @@ final class Subcommands {
             Stream.concat(FOR_HOSTS.stream(), OTHERS.stream()).toList();
 
     private Subcommands() {}
+
+    /** In a pod, which has a volume and no configuration file, two commands stand for those of {@code cluster}. */
+    static String[] resolve(String[] args, Map<String, String> environment) {
+        if (args.length == 0 || !(args[0].equals("recover") || args[0].equals("restore"))) {
+            return args;
+        }
+        List<String> flags = Stream.of(args)
+                .takeWhile(arg -> !arg.equals("--"))
+                .map(arg -> arg.split("=", 2)[0])
+                .toList();
+        boolean isPod = flags.contains("--volume")
+                || (!environment.getOrDefault("STELE_VOLUME", "").isEmpty() && !flags.contains("--config-file"));
+        return isPod ? Stream.concat(Stream.of("cluster"), Stream.of(args)).toArray(String[]::new) : args;
+    }
 
     /** These work on the configuration file, so neither it nor the server's variables supply their flags. */
     static boolean isForHost(List<String> args) {

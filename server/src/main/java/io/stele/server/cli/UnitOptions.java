@@ -1,9 +1,7 @@
 package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
-import io.stele.server.host.Host;
 import io.stele.server.host.SystemdUnit;
-import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,7 +22,7 @@ final class UnitOptions {
             names = "--timeout",
             paramLabel = "DURATION",
             defaultValue = "10m",
-            description = "How long to wait until the member serves as a voter (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait until the member votes and has a backup (default: ${DEFAULT-VALUE}).")
     void timeout(String text) {
         try {
             timeout = HostFile.duration("--timeout", text);
@@ -34,11 +32,6 @@ final class UnitOptions {
     }
 
     SystemdUnit of(HostFile file) {
-        return new SystemdUnit(file.path(), !noStart, file::print);
-    }
-
-    /** False if the operator has to start the member. */
-    boolean start(HostFile file, Host host) throws IOException, InterruptedException {
-        return of(file).start(host, timeout);
+        return new SystemdUnit(file.path(), !noStart, timeout, file::onChange, file::print);
     }
 }

@@ -58,6 +58,11 @@ public final class SetAside {
         }
     }
 
+    /** Leaves the directories without a member. Also moves what an interrupted run has left. */
+    public static void all(Path dataDirectory, Path walDirectory) throws IOException {
+        restore(dataDirectory, walDirectory, staging -> staging.toFile().mkdir());
+    }
+
     private static void moveAside(Path directory) throws IOException {
         List<Path> state = stateIn(directory);
         if (state.isEmpty()) {

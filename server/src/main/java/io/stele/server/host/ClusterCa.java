@@ -2,6 +2,7 @@ package io.stele.server.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.util.NetUtil;
 import io.stele.server.config.ConfigException;
 import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.CertificateSigner;
@@ -10,6 +11,8 @@ import io.stele.transport.tls.Pem;
 import io.stele.transport.tls.TlsException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -24,13 +27,15 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The CA that {@code stele init} created. Every member has its key, and signs its own certificates. So a renewal needs
+ * The cluster's CA. Every member has its key, and signs its own certificates. So a renewal needs
  * no quorum and no network, and works after all hosts were off for longer than their certificates last.
  */
 public final class ClusterCa {
@@ -39,7 +44,52 @@ public final class ClusterCa {
 
     public static final String ROOT = "root";
 
+    private static final int KEY_CERT_SIGN = 5;
     private static final Duration VALIDITY = Duration.ofDays(30 * 365);
+
+    /** Certificates begin this much earlier, for a clock that shows the local time of any zone. */
+    private static final Duration BACKDATING = Duration.ofDays(1);
+
+    /** A CA's certificates and its key, as PEM. */
+    public record Authority(String certificates, String key) {
+        /** Clients keep the certificate for decades, so its first day does not depend on this host's clock. */
+        public static Authority create(Instant now) {
+            KeyPair keys = CertificateSigner.newKeys();
+            String name = "stele-ca-" + UUID.randomUUID();
+            X509Certificate certificate = new CertificateSigner(name, keys)
+                    .sign(
+                            CertificateSigner.Use.AUTHORITY,
+                            name,
+                            List.of(),
+                            keys.getPublic(),
+                            Instant.EPOCH.plus(BACKDATING),
+                            now.plus(VALIDITY));
+            return new Authority(pem(certificate), pem(keys.getPrivate()));
+        }
+
+        /** The operator's own. Throws unless the key belongs to a valid CA in the bundle. */
+        public static Authority read(Path bundle, Path keyFile) {
+            ClusterCa ca = load(null, bundle, keyFile);
+            boolean[] uses = ca.certificate.getKeyUsage();
+            Instant now = Instant.now();
+            if (ca.certificate.getBasicConstraints() < 0
+                    || (uses != null && !uses[KEY_CERT_SIGN])
+                    || now.isAfter(ca.certificate.getNotAfter().toInstant())
+                    || now.isBefore(ca.certificate.getNotBefore().toInstant())) {
+                throw new TlsException(Certificates.describe(ca.certificate) + " is no CA, or is not valid now");
+            }
+            return new Authority(pem(Pem.certificates(bundle)), pem(ca.key));
+        }
+
+        @Override
+        public String toString() {
+            return "a CA with its key";
+        }
+    }
+
+    interface Change {
+        void run() throws IOException;
+    }
 
     private final HostDirectory directory;
     private final X509Certificate certificate;
@@ -51,31 +101,51 @@ public final class ClusterCa {
         this.key = key;
     }
 
-    public static void create(HostDirectory directory, Instant now) throws IOException {
-        KeyPair keys = CertificateSigner.newKeys();
-        String name = "stele-ca-" + UUID.randomUUID();
-        X509Certificate certificate = new CertificateSigner(name, keys)
-                .sign(CertificateSigner.Use.AUTHORITY, name, List.of(), keys.getPublic(), now, now.plus(VALIDITY));
-        install(directory, pem(certificate), pem(keys.getPrivate()));
+    /** Discards this host's certificates, so that it gets new keys even if it is a copy of another host. */
+    public static void install(HostDirectory directory, Authority authority) throws IOException {
+        for (Path file : List.of(
+                directory.caCertificate(),
+                directory.nextCaKey(),
+                directory.member().certFile(),
+                directory.admin().certFile())) {
+            Owner.delete(file);
+        }
+        directory.owner().write(directory.caKey(), authority.key(), Owner.PRIVATE);
+        directory.owner().write(directory.caCertificate(), authority.certificates(), Owner.PUBLIC);
     }
 
-    /** Discards this host's certificates, so that it gets new keys even if it is a copy of another host. */
-    static void install(HostDirectory directory, String bundle, String key) throws IOException {
-        Owner.delete(directory.member().certFile());
-        Owner.delete(directory.admin().certFile());
-        directory.owner().write(directory.caKey(), key, Owner.PRIVATE);
-        directory.owner().write(directory.caCertificate(), bundle, Owner.PUBLIC);
+    /** The member and the commands take turns, because a key and its certificate are two files. */
+    static synchronized void exclusively(HostDirectory directory, Change change) throws IOException {
+        try (FileChannel lock = FileLocks.open(directory.path().resolve(".certificates"))) {
+            lock.lock();
+            change.run();
+        }
     }
 
     /** While the CA is being replaced, the bundle has two certificates. The one that belongs to the key signs. */
     public static ClusterCa load(HostDirectory directory) {
-        PrivateKey key = Pem.privateKey(directory.caKey());
-        for (X509Certificate certificate : Pem.certificates(directory.caCertificate())) {
+        return load(directory, directory.caCertificate(), directory.caKey());
+    }
+
+    /** The next CA while the CA is being replaced, and otherwise the present one. It signs for clients. */
+    public static ClusterCa loadNewest(HostDirectory directory) {
+        return Files.exists(directory.nextCaKey())
+                ? load(directory, directory.caCertificate(), directory.nextCaKey())
+                : load(directory);
+    }
+
+    private static ClusterCa load(HostDirectory directory, Path bundle, Path keyFile) {
+        PrivateKey key = Pem.privateKey(keyFile);
+        for (X509Certificate certificate : Pem.certificates(bundle)) {
             if (isPair(key, certificate)) {
                 return new ClusterCa(directory, certificate, key);
             }
         }
-        throw new TlsException(directory.caKey() + " belongs to no certificate in " + directory.caCertificate());
+        throw new TlsException(keyFile + " belongs to no certificate in " + bundle);
+    }
+
+    Authority authority() {
+        return new Authority(pem(certificate), pem(key));
     }
 
     /** The SHA-256 of a CA's public key, as in RFC 7469. */
@@ -112,7 +182,13 @@ public final class ClusterCa {
         KeyPair keys = CertificateSigner.newKeys();
         Instant now = Instant.now();
         X509Certificate issued = new CertificateSigner(certificate, key)
-                .sign(CertificateSigner.Use.BROWSER, user, List.of(), keys.getPublic(), now, now.plus(validity));
+                .sign(
+                        CertificateSigner.Use.BROWSER,
+                        user,
+                        List.of(),
+                        keys.getPublic(),
+                        now.minus(BACKDATING),
+                        now.plus(validity));
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
@@ -134,19 +210,19 @@ public final class ClusterCa {
         }
     }
 
-    /** Renews the host's two certificates where necessary. The member's keeps the names that it has. */
-    List<Path> renew(List<String> names, Instant now, Duration validity) throws IOException {
+    /**
+     * Renews the host's two certificates where necessary.
+     *
+     * @param dropsOtherNames whether the member's certificate loses the names that are not among these
+     */
+    List<Path> renew(List<String> names, boolean dropsOtherNames, Instant now, Duration validity) throws IOException {
         List<Path> renewed = new ArrayList<>();
         Path file = directory.member().certFile();
-        X509Certificate member = Files.exists(file) ? Pem.certificates(file).get(0) : null;
-        List<String> missing = names.stream()
-                .filter(name -> member == null || !Certificates.isValidFor(member, name))
-                .distinct()
-                .toList();
-        if (!missing.isEmpty() || isDue(usable(directory.member()), now, validity)) {
-            Set<String> all = new LinkedHashSet<>(member == null ? List.of() : Certificates.hosts(member));
-            all.addAll(missing);
-            issue(directory.member(), directory.owner(), MEMBER_NAME, List.copyOf(all), now, validity);
+        Set<String> present = namesIn(file);
+        Set<String> wanted = new LinkedHashSet<>(dropsOtherNames ? Set.of() : present);
+        names.forEach(name -> wanted.add(canonical(name)));
+        if (!wanted.equals(present) || isDue(usable(directory.member()), now, validity)) {
+            issue(directory.member(), directory.owner(), MEMBER_NAME, List.copyOf(wanted), now, validity);
             renewed.add(file);
         }
         if (isDue(usable(directory.admin()), now, validity)) {
@@ -154,6 +230,24 @@ public final class ClusterCa {
             renewed.add(directory.admin().certFile());
         }
         return renewed;
+    }
+
+    /** None if the certificate is missing or damaged. */
+    static Set<String> namesIn(Path file) {
+        try {
+            return Certificates.hosts(Pem.certificates(file).get(0)).stream()
+                    .map(ClusterCa::canonical)
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+        } catch (TlsException e) {
+            return new LinkedHashSet<>(); // the caller issues a new one
+        }
+    }
+
+    static String canonical(String name) {
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(name);
+        return address == null
+                ? name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "")
+                : NetUtil.toAddressString(address);
     }
 
     private boolean isDue(X509Certificate leaf, Instant now, Duration validity) {
@@ -187,20 +281,21 @@ public final class ClusterCa {
         }
         boolean isMember = name.equals(MEMBER_NAME);
         CertificateSigner.Use use = isMember ? CertificateSigner.Use.SERVER_AND_CLIENT : CertificateSigner.Use.CLIENT;
-        X509Certificate issued =
-                new CertificateSigner(certificate, key).sign(use, name, hosts, publicKey, now, now.plus(validity));
+        X509Certificate issued = new CertificateSigner(certificate, key)
+                .sign(use, name, hosts, publicKey, now.minus(BACKDATING), now.plus(validity));
         // A joining host knows only the CA's hash, so a member presents the CA too.
         owner.write(files.certFile(), pem(issued) + (isMember ? pem(certificate) : ""), Owner.PUBLIC);
         return issued;
     }
 
-    /** Null if a file is missing, or a crash came between writing the two. */
+    /** Null if a file is missing or damaged, or a crash came between writing the two. */
     private static X509Certificate usable(CertificateFiles files) {
-        if (!Files.exists(files.certFile()) || !Files.exists(files.keyFile())) {
-            return null;
+        try {
+            X509Certificate leaf = Pem.certificates(files.certFile()).get(0);
+            return isPair(Pem.privateKey(files.keyFile()), leaf) ? leaf : null;
+        } catch (TlsException e) {
+            return null; // the caller issues a new pair
         }
-        X509Certificate leaf = Pem.certificates(files.certFile()).get(0);
-        return isPair(Pem.privateKey(files.keyFile()), leaf) ? leaf : null;
     }
 
     private static boolean isPair(PrivateKey key, X509Certificate certificate) {
@@ -211,7 +306,11 @@ public final class ClusterCa {
         }
     }
 
-    private static String pem(PrivateKey key) {
+    static String pem(List<X509Certificate> certificates) {
+        return certificates.stream().map(ClusterCa::pem).collect(Collectors.joining());
+    }
+
+    static String pem(PrivateKey key) {
         return Pem.text("PRIVATE KEY", key.getEncoded());
     }
 

@@ -4,47 +4,72 @@ import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Writes the files from which stelectl takes its endpoints and certificates. */
 public final class Contexts {
     private Contexts() {}
 
-    /** For root on this host. It names only the local member, as {@code snapshot save} takes one endpoint. */
-    public static void writeForHost(Host host) throws IOException {
-        write(
+    /** For root on this host. Returns whether it has changed. */
+    static boolean updateForHost(Host host) throws IOException {
+        return update(
                 host.directory().context(),
                 host.directory().owner(),
-                host.clientUrl().toString(),
-                host.directory().caCertificate(),
-                host.directory().admin());
+                host,
+                host.directory().admin().keyFile());
+    }
+
+    static Path fileOf(SystemUser user) {
+        return user.home().resolve(".config/stele/context");
+    }
+
+    /** Whether the user has a context that {@link #updateForUser} has written. */
+    static boolean isFromHost(Host host, SystemUser user) throws IOException {
+        return Files.exists(fileOf(user))
+                && Files.readAllLines(fileOf(user))
+                        .contains("cert: " + host.directory().admin().certFile());
     }
 
     /**
      * For an administrator who cannot read the host's keys. Only the key is copied, so the member's renewals reach this
-     * context too. Returns its file, or null if the user has a context of another cluster.
+     * context too. Returns whether it has changed.
      */
-    public static Path writeForUser(Host host, SystemUser user) throws IOException {
-        Path directory = user.home().resolve(".config/stele");
-        Path file = directory.resolve("context");
-        CertificateFiles admin = host.directory().admin();
-        if (Files.exists(file) && !Files.readAllLines(file).contains("cert: " + admin.certFile())) {
-            return null;
-        }
-        Path key = directory.resolve("host-admin.key");
-        user.owner().createDirectories(directory, Owner.PRIVATE_DIRECTORY);
-        user.owner()
-                .write(
+    static boolean updateForUser(Host host, SystemUser user) throws IOException {
+        Path key = fileOf(user).resolveSibling("host-admin.key");
+        user.owner().createDirectories(key.getParent(), Owner.PRIVATE_DIRECTORY);
+        boolean isChanged = user.owner()
+                .update(
                         key,
-                        Pem.text("PRIVATE KEY", Pem.privateKey(admin.keyFile()).getEncoded()),
+                        ClusterCa.pem(Pem.privateKey(host.directory().admin().keyFile())),
                         Owner.PRIVATE);
-        write(
-                file,
-                user.owner(),
-                host.clientUrl().toString(),
-                host.directory().caCertificate(),
-                new CertificateFiles(admin.certFile(), key));
-        return file;
+        return update(fileOf(user), user.owner(), host, key) || isChanged;
+    }
+
+    /** Adds the missing lines. It names only the local member, as {@code snapshot save} takes one endpoint. */
+    private static boolean update(Path file, Owner owner, Host host, Path key) throws IOException {
+        List<String> lines = new ArrayList<>(
+                Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.readAllLines(file) : List.of());
+        String endpoints = "endpoints: " + host.clientUrl();
+        lines.replaceAll(line -> line.startsWith("endpoints:") && !isOperators(line, host) ? endpoints : line);
+        for (String wanted : List.of(
+                endpoints,
+                "cacert: " + host.directory().caCertificate(),
+                "cert: " + host.directory().admin().certFile(),
+                "key: " + key)) {
+            if (lines.stream().noneMatch(line -> line.startsWith(wanted.substring(0, wanted.indexOf(' '))))) {
+                lines.add(wanted);
+            }
+        }
+        return owner.update(file, String.join("\n", lines) + "\n", Owner.PRIVATE);
+    }
+
+    /** Only an operator writes several endpoints, or a load balancer's. */
+    private static boolean isOperators(String endpoints, Host host) {
+        return endpoints.contains(",")
+                || Host.items(host.flag("host-san")).stream().anyMatch(name -> endpoints.contains("/" + name + ":"));
     }
 
     /** Relative paths start at the context's own directory. */

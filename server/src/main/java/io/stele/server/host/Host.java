@@ -8,18 +8,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * A host, as its configuration describes it.
  *
+ * @param directory null for an installation by hand
  * @param certificateValidity of the certificates in the host directory
+ * @param flags the value of each server flag that has one, by its name without dashes
  */
-public record Host(ServerConfig config, HostDirectory directory, Duration certificateValidity) {
+public record Host(
+        ServerConfig config, HostDirectory directory, Duration certificateValidity, Map<String, String> flags) {
     /** Names appear in YAML, in lists and in commands to paste, so they need no quoting. */
     public static final String NAME_PATTERN = "[A-Za-z0-9][A-Za-z0-9._-]{0,252}";
 
@@ -28,6 +31,42 @@ public record Host(ServerConfig config, HostDirectory directory, Duration certif
     /** The join port that belongs to a peer port. */
     static ListenUrl joinUrl(ListenUrl peerUrl) {
         return peerUrl.withPort(peerUrl.port() + JOIN_PORT_OFFSET);
+    }
+
+    static ListenUrl peerUrlOf(ListenUrl joinUrl) {
+        return joinUrl.withPort(joinUrl.port() - JOIN_PORT_OFFSET);
+    }
+
+    /** The items of a comma-separated value. */
+    public static List<String> items(String value) {
+        return Stream.of(value.split(",", -1))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+
+    /** Empty if the flag has no value. */
+    public String flag(String name) {
+        return flags.getOrDefault(name, "");
+    }
+
+    public boolean isSetUp() {
+        return directory != null && directory.isSetUp();
+    }
+
+    /** Whether this host issues its certificates. Otherwise the operator does. */
+    public boolean hasCa() {
+        return directory != null && directory.hasCa();
+    }
+
+    /** Where the requests of commands and the member's history are. By hand, that is the data directory. */
+    public HostDirectory records() {
+        return directory == null ? new HostDirectory(config.dataDirectory()) : directory;
+    }
+
+    /** Whether a process on this host has the data directory open. Not for that process. */
+    public boolean isRunning() throws IOException {
+        return FileLocks.isHeld(config.dataDirectory().resolve("lock"));
     }
 
     public ListenUrl peerUrl() {
@@ -64,6 +103,9 @@ public record Host(ServerConfig config, HostDirectory directory, Duration certif
 
     /** The last known members, with this one first and as it is configured now. */
     public List<InitialMember> members() throws IOException {
+        if (!isSetUp()) {
+            return MemberLists.find(this);
+        }
         Stream<InitialMember> others = directory.members().stream()
                 .skip(1)
                 .filter(other ->
@@ -71,12 +113,47 @@ public record Host(ServerConfig config, HostDirectory directory, Duration certif
         return Stream.concat(Stream.of(self()), others).toList();
     }
 
-    /** Renews those of this host's certificates that need it, and returns their files. */
-    public List<Path> renewCertificates(List<String> moreNames) throws IOException {
-        List<String> names = new ArrayList<>(moreNames);
-        Stream.concat(config.advertiseClientUrls().stream(), config.cluster().advertisePeerUrls().stream())
+    /** The names that the settings ask for in the member's certificate. */
+    List<String> certificateNames() {
+        Stream<String> advertised = Stream.concat(
+                        config.advertiseClientUrls().stream(), config.cluster().advertisePeerUrls().stream())
                 .filter(url -> !url.isUnix())
-                .forEach(url -> names.add(url.host()));
-        return ClusterCa.load(directory).renew(names, Instant.now(), certificateValidity);
+                .map(ListenUrl::host);
+        return Stream.concat(advertised, items(flag("host-san")).stream())
+                .distinct()
+                .toList();
+    }
+
+    List<ListenUrl> listenUrls() {
+        return Stream.of(
+                        config.listenClientUrls(),
+                        config.frontEnds().listenHttpUrls(),
+                        config.frontEnds().listenMetricsUrls(),
+                        config.cluster().listenPeerUrls())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** The directories of the backup, the logs and the Unix sockets. */
+    List<Path> outputDirectories() {
+        Stream<String> logs = items(flag("log-outputs")).stream()
+                .filter(target -> !target.matches("default|std(err|out)|systemd/journal"))
+                .map(target -> target.replaceFirst("^file://(localhost)?", ""));
+        Stream<String> sockets = listenUrls().stream().filter(ListenUrl::isUnix).map(ListenUrl::host);
+        Stream<Path> parents = Stream.of(logs, sockets, Stream.of(flag("audit-log-file")))
+                .flatMap(Function.identity())
+                .map(Path::of)
+                .filter(file -> file.isAbsolute() && !file.startsWith("/dev") && !file.startsWith("/proc"))
+                .map(Path::getParent);
+        return Stream.concat(Stream.of(config.optional().backup().directory()), parents)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    /** Flags can hold secrets. */
+    @Override
+    public String toString() {
+        return "the host of " + config.name();
     }
 }

@@ -1,19 +1,17 @@
 package io.stele.server.host;
 
 import io.stele.server.config.InitialMember;
-import io.stele.transport.PrivateFiles;
+import io.stele.server.node.lineage.LineageDescriptor;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The directory of {@code --host-dir}. It is apart from the data, so a host that loses its data disk still knows its
@@ -21,26 +19,57 @@ import java.util.UUID;
  *
  * <pre>
  *  ca.crt, ca.key           the cluster's CA; the same on every member
+ *  ca-next.key              the key of the next CA, while 'stele replace-ca' is under way
  *  member.crt, member.key   this member's
+ *  names                    further names in this member's certificate alone, one per line
  *  admin.crt, admin.key     the user root's, on this host
  *  context                  stelectl's settings for that user
  *  tokens/                  a record of each join token that this host has issued
  *  host-id                  a random secret, by which a repeated join shows that it comes from the same host
- *  setup                    what set this host up: "init", or the hash of the join token
+ *  setup                    what set this host up: "init", "adoption", or the hash of the join token
  *  members                  the last known members, as for --initial-cluster; written last, so it completes the set-up
  *  history                  the member's history, which a restore supersedes even if the data disk is gone
  *  recover-request          the names of the lost members, while 'stele recover' waits for the member's next start
+ *  trial                    locked by a command that asks the service for a {@link ServiceTrial}
+ *  started-with             the hash of the settings with which the member has started
+ *  status                   the running member's {@link MemberStatus}
  * </pre>
  */
 public record HostDirectory(Path path) {
     public static final String SET_UP_BY_INIT = "init";
+    public static final String SET_UP_BY_ADOPTION = "adoption";
 
     public Path caCertificate() {
         return path.resolve("ca.crt");
     }
 
-    Path caKey() {
+    public Path caKey() {
         return path.resolve("ca.key");
+    }
+
+    Path nextCaKey() {
+        return path.resolve("ca-next.key");
+    }
+
+    /** An adopted host has none unless it was given the key. */
+    public boolean hasCa() {
+        return Files.exists(caCertificate());
+    }
+
+    Path names() {
+        return path.resolve("names");
+    }
+
+    Path trial() {
+        return path.resolve("trial");
+    }
+
+    Path startedWith() {
+        return path.resolve("started-with");
+    }
+
+    Path status() {
+        return path.resolve("status");
     }
 
     public CertificateFiles member() {
@@ -74,11 +103,10 @@ public record HostDirectory(Path path) {
     /** Creates the directory if necessary, and keeps other commands out until the result is closed. */
     public Closeable lock(Owner owner) throws IOException {
         Owner.CALLER.createDirectories(path, Owner.PUBLIC_DIRECTORY);
-        Path file = PrivateFiles.touch(path.resolve(".lock"));
         if (!isSetUp()) {
-            owner.takeAll(path);
+            owner.take(path);
         }
-        FileChannel lock = FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        FileChannel lock = FileLocks.open(path.resolve(".lock"));
         if (lock.tryLock() == null) {
             lock.close();
             throw new IOException("another stele command is changing " + path + "; wait until it has ended");
@@ -104,6 +132,52 @@ public record HostDirectory(Path path) {
         owner().write(path.resolve("setup"), by + "\n", Owner.PRIVATE);
     }
 
+    /** Ends the set-up. Returns the subdirectory that keeps its files, or null if there were none. */
+    public Path setAside() throws IOException {
+        List<Path> files = Stream.of(
+                        "members",
+                        "setup",
+                        "ca.crt",
+                        "ca.key",
+                        "ca-next.key",
+                        "member.crt",
+                        "member.key",
+                        "admin.crt",
+                        "admin.key",
+                        "context",
+                        "tokens",
+                        "host-id",
+                        "history",
+                        "recover-request")
+                .map(path::resolve)
+                .filter(Files::exists)
+                .toList();
+        if (files.isEmpty()) {
+            return null;
+        }
+        int number = 1;
+        while (Files.exists(path.resolve("before-reset-" + number))) {
+            number++;
+        }
+        Path aside = path.resolve("before-reset-" + number);
+        owner().createDirectories(aside, Owner.PRIVATE_DIRECTORY);
+        for (Path file : files) {
+            Owner.syncParent(Files.move(file, aside.resolve(file.getFileName())));
+            Owner.syncParent(file);
+        }
+        return aside;
+    }
+
+    /** 0 until the member has served. */
+    long memberId() throws IOException {
+        String text = read("history");
+        return text.isEmpty()
+                ? 0
+                : LineageDescriptor.decode(Base64.getDecoder().decode(text))
+                        .member()
+                        .memberId();
+    }
+
     /** Empty if there is none yet. */
     String hostId() throws IOException {
         return read("host-id");
@@ -122,17 +196,11 @@ public record HostDirectory(Path path) {
     }
 
     public void saveMembers(List<InitialMember> members) throws IOException {
-        String text = MemberLists.format(members);
-        if (!text.equals(read("members"))) {
-            owner().write(path.resolve("members"), text + "\n", Owner.PUBLIC);
-        }
+        owner().update(path.resolve("members"), MemberLists.format(members) + "\n", Owner.PUBLIC);
     }
 
     void saveLineage(String text) throws IOException {
-        byte[] bytes = (text + "\n").getBytes(StandardCharsets.US_ASCII);
-        if (!Files.exists(lineage()) || !Arrays.equals(bytes, Files.readAllBytes(lineage()))) {
-            owner().write(lineage(), text + "\n", Owner.PUBLIC);
-        }
+        owner().update(lineage(), text + "\n", Owner.PUBLIC);
     }
 
     private String read(String name) throws IOException {

@@ -2,6 +2,7 @@ package io.stele.server.host;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
+import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
@@ -44,6 +45,11 @@ public final class HostLifecycle {
         members = host.members();
     }
 
+    /** For a member that was installed by hand: whether {@code stele recover} has left a request for its start. */
+    public static boolean hasRequest(Path dataDirectory) {
+        return Files.exists(new HostDirectory(dataDirectory).recoverRequest());
+    }
+
     /** Waits while the data directory is empty and no quorum lists this host. */
     public Start awaitStart() throws IOException, InterruptedException {
         boolean recovers = takeRecoveryRequest();
@@ -54,6 +60,10 @@ public final class HostLifecycle {
                     StartRule.decide(SELF, new VolumeState(VolumeState.Data.NONE, false, null), survey);
             if (decision.action() == StartRule.Action.JOIN) {
                 LOG.info("the data directory is empty, and the quorum lists this host; copying the data from it");
+                Path wal = host.config().optional().walDirectory();
+                if (wal != null) { // it belongs to the data that is gone
+                    SetAside.all(host.config().dataDirectory(), wal);
+                }
                 // A member without a quorum could name an earlier member at this address.
                 List<InitialMember> asked = IntStream.range(0, members.size())
                         .filter(i -> i == SELF || survey.pod(i).state() == Sighting.State.QUORUM)
@@ -72,6 +82,17 @@ public final class HostLifecycle {
             Thread.sleep(POLL_MS);
         }
         return new Start(MemberLists.format(members), recovers);
+    }
+
+    /** The last known members, with this one first. */
+    public List<InitialMember> members() {
+        return members;
+    }
+
+    /** A member that has moved does not answer as itself, but its disk shows its log. No serving member is stopped. */
+    public boolean needsStopForCheck() throws IOException {
+        Survey survey = survey();
+        return survey.quorum() == null && !survey.pod(SELF).hasMember() && host.isRunning();
     }
 
     /** Throws unless this host may begin a new cluster now. */
@@ -94,18 +115,20 @@ public final class HostLifecycle {
 
     /** The member checks the request again at its next start, and follows it as the service's user. */
     public void requestRecovery(List<String> lost) throws IOException {
-        host.directory().owner().write(host.directory().recoverRequest(), String.join("\n", lost), Owner.PRIVATE);
+        host.records().owner().write(host.records().recoverRequest(), String.join("\n", lost), Owner.PRIVATE);
     }
 
     /** Forgets what belonged to the cluster before a restore. */
     public void onRestored() throws IOException {
-        Owner.delete(host.directory().recoverRequest());
-        host.directory().saveMembers(List.of(host.self()));
+        Owner.delete(host.records().recoverRequest());
+        if (host.directory() != null) {
+            host.directory().saveMembers(List.of(host.self()));
+        }
     }
 
     /** The request is gone before the member starts, so a crash can lose it but never repeat it. */
-    private boolean takeRecoveryRequest() throws IOException {
-        Path file = host.directory().recoverRequest();
+    public boolean takeRecoveryRequest() throws IOException {
+        Path file = host.records().recoverRequest();
         if (!Files.exists(file)) {
             return false;
         }

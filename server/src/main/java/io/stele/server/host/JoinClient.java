@@ -1,13 +1,18 @@
 package io.stele.server.host;
 
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.InitialMember;
+import io.stele.transport.tls.Pem;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A new host's requests to the member that issued its token; see {@link JoinRequests}. */
 public final class JoinClient {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
+
     /** What the cluster has given to the host that it admitted. */
     public static final class Admitted {
         private final Fields reply;
@@ -22,7 +27,10 @@ public final class JoinClient {
         }
 
         public void installCa(HostDirectory directory) throws IOException {
-            ClusterCa.install(directory, reply.text("ca"), reply.text("ca-key"));
+            ClusterCa.install(directory, new ClusterCa.Authority(reply.text("ca"), reply.text("ca-key")));
+            if (!reply.text("ca-next-key").isEmpty()) {
+                directory.owner().write(directory.nextCaKey(), reply.text("ca-next-key"), Owner.PRIVATE);
+            }
         }
     }
 
@@ -51,8 +59,45 @@ public final class JoinClient {
         }
     }
 
-    public Duration certificateValidity() throws IOException {
-        return Duration.ofSeconds(plan.number("certificate-seconds"));
+    /** Whether the token's cluster has this host as a member, which the token does not replace. */
+    public static boolean isMember(JoinToken token, Host host) throws IOException {
+        if (!host.hasCa()
+                || Pem.certificates(host.directory().caCertificate()).stream()
+                        .noneMatch(ca -> ClusterCa.pin(ca).equals(token.pin()))) {
+            return false;
+        }
+        MemberRecord listed;
+        try {
+            listed = MemberLists.self(
+                    host,
+                    MemberLists.ask(host, Host.peerUrlOf(token.issuer()), true).members());
+        } catch (IOException e) {
+            LOG.debug("the issuer gives this host no member list, so the join will name the cause: {}", e.toString());
+            return false;
+        }
+        if (listed == null || listed.name().isEmpty()) {
+            return listed != null
+                    && !host.hasData(); // beside a member that has never started, data is an earlier one's
+        }
+        try {
+            return !new JoinClient(token, host, true).mayReplace();
+        } catch (JoinRefusedException e) {
+            return true; // the member has this host's name and address
+        }
+    }
+
+    /** False only if the issuer says that no member is replaced, which release 0.6.0 never does. */
+    public boolean mayReplace() {
+        return !plan.flag("only-adds");
+    }
+
+    /** Takes what the cluster has decided, where the host has no setting of its own. */
+    public void inherit(HostSettings settings) throws IOException {
+        settings.put("name", plan.text("name"));
+        if (plan.number("certificate-seconds") != host.certificateValidity().toSeconds()) {
+            settings.putIfAbsent("host-cert-validity", plan.number("certificate-seconds") + "s");
+        }
+        ClusterSettings.inherit(plan, host, settings);
     }
 
     /** Checks the paths to and from each running member. */

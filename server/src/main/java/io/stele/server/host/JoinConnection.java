@@ -1,7 +1,11 @@
 package io.stele.server.host;
 
 import io.stele.server.config.ListenUrl;
+import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.tls.Certificates;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsSettings;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -12,7 +16,9 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
@@ -31,6 +37,31 @@ final class JoinConnection implements Closeable {
     JoinConnection(SSLSocket socket) {
         this.socket = socket;
         socket.setEnabledProtocols(new String[] {"TLSv1.3"});
+        socket.setWantClientAuth(true);
+    }
+
+    /** Presents this member's certificate, and accepts only another member's. */
+    static TlsContext memberTls(HostDirectory directory) {
+        return TlsContext.forClient(TlsSettings.builder()
+                .certificate(directory.member().certFile(), directory.member().keyFile())
+                .trustedCaFile(directory.caCertificate())
+                .allowedCommonNames(List.of(ClusterCa.MEMBER_NAME))
+                .build());
+    }
+
+    /** With mutual TLS. */
+    static JoinConnection openAsMember(ListenUrl url, HostDirectory directory) throws IOException {
+        return new JoinConnection((SSLSocket) new PeerDialer(memberTls(directory))
+                .connect(new PeerAddress(url.host(), url.port(), true), HANDSHAKE_TIMEOUT_MS));
+    }
+
+    /** Whether the other end has presented a certificate that {@link #memberTls} accepts. */
+    boolean isWithMember() {
+        try {
+            return socket.getSession().getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException e) {
+            return false;
+        }
     }
 
     /** Returns only once the other end has proved that it is a member of the pinned CA. */

@@ -4,10 +4,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
 import io.stele.transport.PrintableText;
-import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
-import io.stele.transport.tls.TlsSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -40,11 +38,7 @@ final class JoinListener implements Closeable {
 
     JoinListener(Host host) throws IOException {
         ListenUrl url = Host.joinUrl(host.listenPeerUrl());
-        CertificateFiles files = host.directory().member();
-        tls = TlsContext.forClient(TlsSettings.builder()
-                .certificate(files.certFile(), files.keyFile())
-                .trustedCaFile(host.directory().caCertificate())
-                .build());
+        tls = JoinConnection.memberTls(host.directory());
         requests = new JoinRequests(host);
         try {
             listener.setReuseAddress(true);
@@ -93,7 +87,7 @@ final class JoinListener implements Closeable {
             socket.setTcpNoDelay(true);
             for (Fields request = receive(connection, socket); request != null; request = receive(connection, socket)) {
                 try {
-                    connection.send(requests.answer(request));
+                    connection.send(requests.answer(request, connection.isWithMember()));
                 } catch (IOException | ConfigException | TlsException e) {
                     String reason = Objects.requireNonNullElse(e.getMessage(), e.toString());
                     logRefusal(socket, reason);

@@ -18,13 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests of {@link JoinClient} and {@link Preflight}. Only {@code admit} changes anything.
+ * Answers the requests of joining hosts, and of the other members.
  *
  * <pre>
- *  plan    with a token:   the host's name, the members to check, and a ticket
- *  clock   with a ticket:  this member's time
+ *  plan    with a token:   the host's name, the members to check, the cluster's settings, and a ticket
+ *  clock   with a ticket:  this member's time, and its {@link ClusterSettings} if they are wanted
  *  probe   with a ticket:  what this member sees of the host's peer port
  *  admit   with a token:   adds the member, and returns the CA and the member list
+ *  ca      from a member:  takes a step of a {@link CaReplacement}
  * </pre>
  *
  * <p>Only its issuer knows a token. The ticket lets the other members check one peer URL for a short time.
@@ -41,18 +42,28 @@ final class JoinRequests {
         admission = new JoinAdmission(new TokenStore(host.directory()), new LocalAdmin(host));
     }
 
-    Fields answer(Fields request) throws IOException {
+    Fields answer(Fields request, boolean isFromMember) throws IOException {
+        if (request.text("request").equals("ca")) {
+            if (!isFromMember) {
+                throw new JoinRefusedException("only a member may replace the CA");
+            }
+            CaReplacement.take(host, request, change -> LOG.info("{}", change));
+            return new Fields();
+        }
         ListenUrl peerUrl = ListenUrl.parse("the peer URL", request.text("peer-url"));
         return switch (request.text("request")) {
             case "plan" -> plan(applicant(request, peerUrl));
             case "admit" -> admit(applicant(request, peerUrl));
             case "clock" -> {
                 checkTicket(request, peerUrl);
-                yield new Fields().with("time", System.currentTimeMillis());
+                Fields reply = new Fields().with("time", System.currentTimeMillis());
+                yield request.flag("wants-settings") ? ClusterSettings.addTo(reply, host) : reply;
             }
             case "probe" -> {
                 checkTicket(request, peerUrl);
-                yield PathCheck.of(peerUrl, host.config().cluster().peerMtu()).toFields();
+                yield PathCheck.of(peerUrl, host.config().cluster().peerMtu())
+                        .toFields()
+                        .with("addresses", String.join(",", Preflight.addressesOf(peerUrl.host())));
             }
             default ->
                 throw new JoinRefusedException("this member, of release " + Version.NUMBER
@@ -74,26 +85,30 @@ final class JoinRequests {
 
     private Fields plan(JoinAdmission.Applicant applicant) throws IOException {
         JoinAdmission.Plan plan = admission.plan(applicant, Instant.now());
+        if (new LocalAdmin(host).publish()) { // the new member will look for this one at its listed address
+            plan = admission.plan(applicant, Instant.now());
+        }
         List<MemberRecord> started = plan.others().stream()
                 .filter(member -> !member.name().isEmpty())
                 .toList();
         Map<Boolean, List<InitialMember>> byAnswer = MemberLists.of(host.self(), started).stream()
                 .collect(Collectors.partitioningBy(member -> member.equals(host.self())
                         || PathCheck.isOpen(member.peerUrls().get(0))));
-        long expiryMs = Instant.now().plus(TICKET_VALIDITY).toEpochMilli();
-        return new Fields()
+        return ClusterSettings.addTo(ticket(host, applicant.peerUrl()), host)
+                .with("only-adds", plan.replacedId() == 0)
                 .with("name", plan.name())
                 .with("running", MemberLists.format(byAnswer.get(true)))
                 .with("down", MemberLists.format(byAnswer.get(false)))
-                .with("certificate-seconds", host.certificateValidity().toSeconds())
-                .with("ticket-expiry", expiryMs)
-                .with("ticket", ticket(applicant.peerUrl(), expiryMs));
+                .with("certificate-seconds", host.certificateValidity().toSeconds());
     }
 
     private Fields admit(JoinAdmission.Applicant applicant) throws IOException {
         Fields reply = new Fields()
                 .with("ca", Files.readString(host.directory().caCertificate()))
                 .with("ca-key", Files.readString(host.directory().caKey()));
+        if (Files.exists(host.directory().nextCaKey())) {
+            reply.with("ca-next-key", Files.readString(host.directory().nextCaKey()));
+        }
         JoinAdmission.Plan plan = admission.admit(applicant, Instant.now());
         LOG.info(
                 "admitted host {} at {} as member {}",
@@ -107,7 +122,7 @@ final class JoinRequests {
     private void checkTicket(Fields request, ListenUrl peerUrl) throws IOException {
         long expiryMs = request.number("ticket-expiry");
         if (!MessageDigest.isEqual(
-                ticket(peerUrl, expiryMs).getBytes(UTF_8),
+                ticketCode(host, peerUrl, expiryMs).getBytes(UTF_8),
                 request.text("ticket").getBytes(UTF_8))) {
             throw new JoinRefusedException("the ticket for the checks is not from a member with the same CA key");
         }
@@ -116,7 +131,15 @@ final class JoinRequests {
         }
     }
 
-    private String ticket(ListenUrl peerUrl, long expiryMs) {
+    static Fields ticket(Host host, ListenUrl peerUrl) {
+        long expiryMs = Instant.now().plus(TICKET_VALIDITY).toEpochMilli();
+        return new Fields()
+                .with("peer-url", peerUrl)
+                .with("ticket-expiry", expiryMs)
+                .with("ticket", ticketCode(host, peerUrl, expiryMs));
+    }
+
+    private static String ticketCode(Host host, ListenUrl peerUrl, long expiryMs) {
         return ClusterCa.load(host.directory()).authenticate("join ticket " + peerUrl + " " + expiryMs);
     }
 }

@@ -32,9 +32,49 @@ public final class LocalAdmin implements JoinAdmission.Members {
     }
 
     private final Host host;
+    private final String name;
+    private final ListenUrl url;
 
     public LocalAdmin(Host host) {
+        this(host, host.config().name(), host.clientUrl());
+    }
+
+    /** For requests to another member. */
+    LocalAdmin(Host host, String name, ListenUrl clientUrl) {
         this.host = host;
+        this.name = name;
+        url = clientUrl;
+    }
+
+    /**
+     * Puts the member's peer URLs into the member list, and returns whether that had others. A quorum must confirm the
+     * list first: without one, an update would vouch for a member that may be a copy.
+     */
+    boolean publish() throws IOException {
+        return call(member -> {
+            if (isPublished(member, member.members(true))) {
+                return false;
+            }
+            member.update(member.memberId(), String.join(",", peerUrls()));
+            return true;
+        });
+    }
+
+    private List<String> peerUrls() {
+        return host.config().cluster().advertisePeerUrls().stream()
+                .filter(each -> !HostSettings.isWildcard(each.host()))
+                .map(ListenUrl::toString)
+                .toList();
+    }
+
+    private boolean isPublished(MemberConnection member, MemberConnection.MemberList list) {
+        return list.members().stream()
+                .allMatch(each ->
+                        each.memberId() != member.memberId() || each.peerUrls().containsAll(peerUrls()));
+    }
+
+    void remove(long memberId) throws IOException {
+        change(member -> member.remove(memberId), ApiError.MEMBER_NOT_FOUND);
     }
 
     @Override
@@ -77,7 +117,11 @@ public final class LocalAdmin implements JoinAdmission.Members {
     /** Why the member does not serve as a voter; null if it does. */
     String obstacle() {
         try (MemberConnection member = open()) {
-            return member.members(true).voterIds().contains(member.memberId()) ? null : "it is still a learner";
+            MemberConnection.MemberList list = member.members(true);
+            if (!list.voterIds().contains(member.memberId())) {
+                return "it is still a learner";
+            }
+            return isPublished(member, list) ? null : "the member list has another address for it";
         } catch (IOException e) {
             return MemberConnection.describe(e);
         }
@@ -105,9 +149,7 @@ public final class LocalAdmin implements JoinAdmission.Members {
             } catch (IOException e) {
                 if (!mayPass(e) || System.nanoTime() - deadlineNs > 0) {
                     throw new IOException(
-                            "member " + host.config().name() + " at " + host.clientUrl() + ": "
-                                    + MemberConnection.describe(e) + remedy(e),
-                            e);
+                            "member " + name + " at " + url + ": " + MemberConnection.describe(e) + remedy(e), e);
                 }
             }
             LockSupport.parkNanos(PAUSE_NS);
@@ -120,7 +162,7 @@ public final class LocalAdmin implements JoinAdmission.Members {
                 .certificate(admin.certFile(), admin.keyFile())
                 .trustedCaFile(host.config().clientTls().trustedCaFile())
                 .build();
-        ListenUrl url = host.clientUrl();
+
         return MemberConnection.open(
                 new PeerDialer(TlsContext.forClient(tls)),
                 new PeerAddress(url.host(), url.port(), url.isTls()),

@@ -2,12 +2,14 @@ package io.stele.server.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.storage.file.DiskFileStore;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -16,6 +18,8 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -48,6 +52,15 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
         write(file, text.getBytes(UTF_8), mode);
     }
 
+    /** Writes the file unless it has this text. Returns whether it did. */
+    boolean update(Path file, String text, String mode) throws IOException {
+        if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), text.getBytes(UTF_8))) {
+            return false;
+        }
+        write(file, text, mode);
+        return true;
+    }
+
     void write(Path file, byte[] content, String mode) throws IOException {
         Path partial = file.resolveSibling("." + UUID.randomUUID() + ".partial");
         try {
@@ -61,6 +74,9 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
                 }
                 view(partial).setPermissions(PosixFilePermissions.fromString(mode));
                 take(partial);
+                if (group != null) {
+                    view(partial).setGroup(group);
+                }
                 channel.force(true);
             }
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
@@ -81,16 +97,42 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
         }
     }
 
-    /** Takes a directory and all that is in it. */
-    public void takeAll(Path directory) throws IOException {
-        if (user == null || !Files.isDirectory(directory)) {
-            return;
+    /** Takes a directory and all that is in it. Returns whether a file had another owner. */
+    boolean takeAll(Path path) throws IOException {
+        if (user == null) {
+            return false;
         }
-        try (Stream<Path> files = Files.walk(directory.toRealPath())) {
-            for (Path file : files.toList()) {
-                take(file);
+        boolean isChanged = false;
+        try {
+            if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                for (Path entry : entries(path)) {
+                    isChanged |= takeAll(entry);
+                }
             }
+            return take(path) || isChanged;
+        } catch (NoSuchFileException e) {
+            return isChanged; // the running member has deleted it
         }
+    }
+
+    /** Without those of the file system, such as {@code lost+found}. */
+    public static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry ->
+                            !DiskFileStore.isFileSystems(entry.getFileName().toString()))
+                    .toList();
+        }
+    }
+
+    /** Whether the file's mode lets this account read it, or enter it if it is a directory. */
+    boolean mayRead(Path file) throws IOException {
+        PosixFileAttributes found = Files.readAttributes(file, PosixFileAttributes.class);
+        int offset = user == null || user.equals(found.owner()) ? 0 : group.equals(found.group()) ? 3 : 6;
+        return PosixFilePermissions.toString(found.permissions()).charAt(offset + (found.isDirectory() ? 2 : 0)) != '-';
+    }
+
+    static boolean isRoots(Path file) throws IOException {
+        return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(0);
     }
 
     static void delete(Path file) throws IOException {
@@ -99,18 +141,24 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
         }
     }
 
-    private void take(Path file) throws IOException {
-        if (user != null) {
-            view(file).setOwner(user);
-            view(file).setGroup(group);
+    boolean take(Path file) throws IOException {
+        if (user == null) {
+            return false;
         }
+        PosixFileAttributes found = view(file).readAttributes();
+        if (found.isSymbolicLink() || user.equals(found.owner())) {
+            return false;
+        }
+        view(file).setGroup(group);
+        view(file).setOwner(user);
+        return true;
     }
 
-    private static PosixFileAttributeView view(Path file) {
+    static PosixFileAttributeView view(Path file) {
         return Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static void syncParent(Path file) throws IOException {
+    static void syncParent(Path file) throws IOException {
         try (FileChannel parent = FileChannel.open(file.toAbsolutePath().getParent())) {
             parent.force(true);
         }

@@ -1,10 +1,12 @@
 package io.stele.server.host;
 
+import io.netty.util.NetUtil;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -12,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The checks before a host is set up. They change nothing, and each failure is printed with its remedy. */
 public final class Preflight {
@@ -46,15 +48,24 @@ public final class Preflight {
 
     /** Throws at once if the member could not listen. */
     public void checkHost() throws IOException {
-        List<ListenUrl> urls = new ArrayList<>(host.config().listenClientUrls());
-        urls.addAll(host.config().frontEnds().listenMetricsUrls());
-        urls.addAll(List.of(host.listenPeerUrl(), Host.joinUrl(host.listenPeerUrl())));
-        urls.removeIf(ListenUrl::isUnix);
-        for (ListenUrl url : urls) {
+        checkPorts(null);
+        for (Path directory : host.dataDirectories()) {
+            judgeDisk(directory, medianSyncMs(directory));
+        }
+    }
+
+    /** Likewise. Of the ports that a running member may have with its {@code present} settings, checks the address. */
+    public void checkPorts(Host present) throws IOException {
+        List<Integer> own = present == null
+                ? List.of()
+                : tcpUrls(present).stream().map(ListenUrl::port).toList();
+        for (ListenUrl url : tcpUrls(host)) {
             try (ServerSocket socket = new ServerSocket()) {
-                socket.bind(url.address());
+                InetSocketAddress address =
+                        url.withPort(own.contains(url.port()) ? 0 : url.port()).address();
+                socket.bind(address);
                 if (url.equals(host.listenPeerUrl())) {
-                    new DatagramSocket(url.address()).close();
+                    new DatagramSocket(address).close();
                 }
             } catch (IOException e) {
                 throw new IOException(
@@ -64,9 +75,12 @@ public final class Preflight {
                         e);
             }
         }
-        for (Path directory : host.dataDirectories()) {
-            judgeDisk(directory, medianSyncMs(directory));
-        }
+    }
+
+    private static List<ListenUrl> tcpUrls(Host host) {
+        return Stream.concat(host.listenUrls().stream(), Stream.of(Host.joinUrl(host.listenPeerUrl())))
+                .filter(url -> !url.isUnix())
+                .toList();
     }
 
     /** Throws if a check has failed. */
@@ -81,7 +95,7 @@ public final class Preflight {
         ListenUrl url = member.peerUrls().get(0);
         PathCheck outward = PathCheck.of(url, host.config().cluster().peerMtu());
         judgePath("this host", member.name(), url, outward);
-        checkSource(member.name(), outward.source());
+
         try (JoinConnection connection = JoinConnection.open(Host.joinUrl(url), pin)) {
             long offsetMs = 0;
             for (int i = 0; i < CLOCK_SAMPLES; i++) {
@@ -89,11 +103,9 @@ public final class Preflight {
                 long theirsMs = connection.call(ticket.with("request", "clock")).number("time");
                 offsetMs = Math.max(offsetMs, provenOffsetMs(beforeMs, theirsMs, System.currentTimeMillis()));
             }
-            judgePath(
-                    member.name(),
-                    "this host",
-                    host.peerUrl(),
-                    PathCheck.from(connection.call(ticket.with("request", "probe"))));
+            Fields inward = connection.call(ticket.with("request", "probe"));
+            judgePath(member.name(), "this host", host.peerUrl(), PathCheck.from(inward));
+            checkSource(member.name(), outward.source(), Host.items(inward.text("addresses")));
             judgeClock(member.name(), offsetMs);
         } catch (IOException e) {
             fail("tcp", "member " + member.name() + " cannot check this host: " + e.getMessage());
@@ -151,21 +163,34 @@ public final class Preflight {
         }
     }
 
-    /** Members refuse a peer whose certificate does not cover the address that it connects from. */
-    private void checkSource(String member, String source) {
+    /** None if the name does not resolve. */
+    static List<String> addressesOf(String name) {
         try {
-            if (!source.isEmpty()
-                    && !host.config().cluster().dialsFromAdvertised()
-                    && !List.of(InetAddress.getAllByName(host.peerUrl().host()))
-                            .contains(InetAddress.getByName(source))) {
-                fail(
-                        "address",
-                        "this host reaches " + member + " from " + source + ", not from "
-                                + host.peerUrl().host() + "; use --address " + source
-                                + ", or --set feature-gates=SetMemberLocalAddr=true");
-            }
+            return Stream.of(InetAddress.getAllByName(name))
+                    .map(NetUtil::toAddressString)
+                    .toList();
         } catch (UnknownHostException e) {
-            fail("address", host.peerUrl().host() + " does not resolve; add it to DNS, or use --address " + source);
+            return List.of();
+        }
+    }
+
+    /**
+     * A member refuses a peer whose certificate does not cover the address that it connects from. So its view of this
+     * host's name counts. Release 0.6.0 tells none, and this host's own may be a loopback address.
+     */
+    private void checkSource(String member, String source, List<String> resolvedThere) {
+        List<String> addresses = resolvedThere.isEmpty() && !host.peerUrl().isLoopback()
+                ? addressesOf(host.peerUrl().host())
+                : resolvedThere;
+        if (!source.isEmpty()
+                && !addresses.isEmpty()
+                && !host.config().cluster().dialsFromAdvertised()
+                && !addresses.contains(source)) {
+            fail(
+                    "address",
+                    "this host reaches " + member + " from " + source + ", not from "
+                            + host.peerUrl().host() + "; use --address " + source
+                            + ", or --set feature-gates=SetMemberLocalAddr=true");
         }
     }
 

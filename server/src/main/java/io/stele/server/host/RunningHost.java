@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ConfigException;
 import io.stele.server.directory.FormerLineage;
 import io.stele.server.node.Node;
+import io.stele.server.node.lineage.MemberHistory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,13 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member with {@code --host-dir} does beside serving: it renews its certificates, records the member list and
- * listens for joining hosts. A failure of any of these is logged and tried again, and never stops the member.
+ * What a member with {@code --host-dir} does beside serving: its part of the {@link Convergence}, its records, the join
+ * port, and the comparison of the cluster's settings. A failure is logged and tried again, and never stops the member.
  */
 public final class RunningHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningHost.class);
     private static final long INTERVAL_MS = 1_000;
     private static final long RENEWAL_INTERVAL_MS_MAX = 30_000;
+
+    private static final long COMPARISON_INTERVAL_MS = 30_000;
 
     private interface Task {
         void run() throws IOException;
@@ -31,8 +34,15 @@ public final class RunningHost implements AutoCloseable {
     private final Host host;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("stele-host", true));
+
+    /** For requests to members, which must not delay a renewal. */
+    private final ScheduledExecutorService requests =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("stele-host-requests", true));
+
     private final Map<String, String> failures = new ConcurrentHashMap<>();
     private JoinListener listener;
+    private List<String> differences = List.of();
+    private boolean isPublished;
 
     /** Renews expired certificates before it returns. */
     public RunningHost(Host host) {
@@ -41,25 +51,58 @@ public final class RunningHost implements AutoCloseable {
                     + host.directory().path() + " is not complete; run 'stele init' or 'stele join' again");
         }
         this.host = host;
-        repeat(
-                "renew the certificates",
-                Math.min(RENEWAL_INTERVAL_MS_MAX, host.certificateValidity().toMillis() / 10),
-                () -> host.renewCertificates(List.of()).forEach(file -> LOG.info("renewed the certificate {}", file)));
-        repeat("listen for joining hosts", INTERVAL_MS, this::listen);
+        attempt("record the start", () -> MemberStatus.onStart(host));
+        if (host.hasCa()) {
+            Convergence convergence =
+                    new Convergence(host, change -> LOG.info("{}", change), warning -> LOG.warn("{}", warning));
+            attempt("renew the certificates", () -> convergence.credentials(true));
+            repeat(
+                    timer,
+                    "renew the certificates",
+                    Math.min(RENEWAL_INTERVAL_MS_MAX, host.certificateValidity().toMillis() / 10),
+                    () -> convergence.certificates(false));
+            repeat(timer, "listen for joining hosts", INTERVAL_MS, this::listen);
+        }
     }
 
     public void onLaunched(Node node) {
-        repeat("record the member list", INTERVAL_MS, () -> {
-            if (node.status().ready() && !node.isFenced()) {
-                host.directory().saveMembers(MemberLists.of(host.self(), node.others()));
-                host.directory().saveLineage(FormerLineage.text(node.lineage()));
-            }
-        });
+        attempt("record the member list", () -> record(node));
+        repeat(timer, "record the member list", INTERVAL_MS, () -> record(node));
+        if (host.hasCa()) {
+            repeat(requests, "publish the peer URLs", INTERVAL_MS, () -> publish(node));
+            repeat(requests, "compare the settings", COMPARISON_INTERVAL_MS, this::compareSettings);
+        }
+    }
+
+    private void record(Node node) throws IOException {
+        if (node.status().ready() && !node.isFenced()) {
+            host.directory().saveMembers(MemberLists.of(host.self(), node.others()));
+            host.directory().saveLineage(FormerLineage.text(node.lineage()));
+        }
+        MemberStatus.of(node).save(host.directory());
+    }
+
+    /** Once for each start, because an operator may update the member list before a move. */
+    private void publish(Node node) throws IOException {
+        MemberHistory own = node.lineage().member();
+        if (!isPublished
+                && own.peerUrls().stream().anyMatch(url -> !own.listsAt(own.memberId(), List.of(url)))
+                && new LocalAdmin(host).publish()) {
+            LOG.info("the member list now has this member at {}", host.peerUrl());
+        }
+        isPublished = true;
+    }
+
+    private void compareSettings() throws IOException {
+        List<String> found = ClusterSettings.differences(host);
+        found.stream().filter(line -> !differences.contains(line)).forEach(line -> LOG.warn("{}", line));
+        differences = found;
     }
 
     @Override
     public synchronized void close() {
         timer.shutdown();
+        requests.shutdown();
         CloseHelper.close(listener);
     }
 
@@ -70,19 +113,19 @@ public final class RunningHost implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
-    private void repeat(String purpose, long intervalMs, Task task) {
-        Runnable logged = () -> {
-            try {
-                task.run();
-                failures.remove(purpose);
-            } catch (IOException | RuntimeException e) {
-                String kind = e.getClass().getName();
-                if (!kind.equals(failures.put(purpose, kind))) {
-                    LOG.error("cannot {}, and will keep trying: {}", purpose, e.toString());
-                }
+    private void repeat(ScheduledExecutorService thread, String purpose, long intervalMs, Task task) {
+        thread.scheduleWithFixedDelay(() -> attempt(purpose, task), 0, intervalMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void attempt(String purpose, Task task) {
+        try {
+            task.run();
+            failures.remove(purpose);
+        } catch (IOException | RuntimeException e) {
+            String kind = e.getClass().getName();
+            if (!kind.equals(failures.put(purpose, kind))) {
+                LOG.error("cannot {}: {}", purpose, e.toString());
             }
-        };
-        logged.run();
-        timer.scheduleWithFixedDelay(logged, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+        }
     }
 }

@@ -2,31 +2,57 @@ package io.stele.server.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.ListenUrl;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The packaged service. Where systemd does not run it, the operator is told what to do instead. */
 public final class SystemdUnit {
     public static final String CONFIG_FILE = "/etc/stele/stele.yaml";
-    public static final String USER = "stele";
+    public static final Path STATE_DIRECTORY = Path.of("/var/lib/stele");
 
     private static final String NAME = "stele";
-    private static final long POLL_MS = 500;
+    private static final long POLL_MS = 300;
+    private static final int JOURNAL_LINES_MAX = 12;
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(15);
+
+    /** A member restarts once after some repairs, such as that of a rollback. */
+    private static final int RESTARTS_MAX = 1;
+
+    /** Long enough for the member to try a destination again that has just been repaired. */
+    private static final Duration BACKUP_PATIENCE = Duration.ofSeconds(5);
+
+    /** Returns why the command's purpose is not met yet, or null. */
+    private interface Obstacle {
+        String find() throws IOException;
+    }
 
     private final Path configFile;
     private final boolean isManaged;
+    private final Duration timeout;
+    private final Consumer<String> changes;
     private final Consumer<String> out;
+    private final Set<String> reported = new HashSet<>();
+    private Instant journalFrom = Instant.now();
+    private long backupWorkedNs;
 
-    public SystemdUnit(Path configFile, boolean isWanted, Consumer<String> out) {
+    public SystemdUnit(
+            Path configFile, boolean isWanted, Duration timeout, Consumer<String> changes, Consumer<String> out) {
         this.configFile = configFile;
+        this.timeout = timeout;
+        this.changes = changes;
         this.out = out;
-        isManaged = isWanted && isPackaged(configFile) && Files.isDirectory(Path.of("/run/systemd/system"));
+        isManaged = isWanted && isPackaged(configFile) && hasSystemd();
     }
 
     /** Whether root is working on the file that the packaged service reads. */
@@ -34,83 +60,221 @@ public final class SystemdUnit {
         return Owner.isRoot() && configFile.equals(Path.of(CONFIG_FILE));
     }
 
-    /** The unit can write nowhere else than it says, and must not start before its disks are mounted. */
-    public void allowWrites(Host host) throws IOException {
+    /** The account that runs the member. Outside the package, it is the owner of the host's files. */
+    public static Owner account(Path configFile, Host host) throws IOException {
         if (!isPackaged(configFile)) {
-            return;
+            Path file = Files.exists(host.records().path())
+                    ? host.records().path()
+                    : host.hasData() ? host.config().dataDirectory() : configFile.getParent();
+            return !Files.exists(file) || Owner.isRoots(file.toRealPath()) ? Owner.CALLER : Owner.of(file);
         }
-        String paths = Stream.concat(Stream.of(host.directory().path()), host.dataDirectories().stream())
-                .filter(path -> !path.startsWith("/var/lib/stele"))
-                .map(path -> quoted("-" + path))
-                .collect(Collectors.joining(" "));
-        String mounts = host.dataDirectories().stream()
-                .map(path -> quoted(path.toString()))
-                .collect(Collectors.joining(" "));
-        Path directory = Path.of("/etc/systemd/system/stele.service.d");
-        Owner.CALLER.createDirectories(directory, Owner.PUBLIC_DIRECTORY);
-        Owner.CALLER.write(
-                directory.resolve("host.conf"),
-                "# Written by 'stele init' or 'stele join'.\n[Unit]\nRequiresMountsFor=" + mounts
-                        + "\n[Service]\nReadWritePaths=" + paths + "\n",
-                Owner.PUBLIC);
+        String name = hasSystemd() ? state().text("User") : "";
+        SystemUser user = SystemUser.named(name.isEmpty() ? NAME : name);
+        if (user == null) {
+            throw new ConfigException(
+                    "the service's user does not exist; install the package, or run 'useradd --system stele'");
+        }
+        return user.owner();
+    }
+
+    /** Also after a change that an interrupted run has made. */
+    static void reload(boolean isChanged) throws IOException {
+        if (hasSystemd() && (isChanged || state().text("NeedDaemonReload").equals("yes"))) {
+            systemctl("daemon-reload");
+        }
+    }
+
+    public boolean isManaged() {
+        return isManaged;
     }
 
     /** True if the service was running. */
     public boolean stop() throws IOException {
-        if (!isManaged) {
+        if (!isManaged || !isRunning(state())) {
             return false;
         }
-        boolean wasRunning = isRunning();
         systemctl("stop", NAME);
-        return wasRunning;
+        return true;
     }
 
     /** Undoes a {@link #stop}, without waiting. */
     public void resume() throws IOException {
+        journalFrom = Instant.now();
         systemctl("start", "--no-block", NAME);
     }
 
-    /** Starts the member, and waits until it serves as a voter. False if that is left to the operator. */
-    public boolean start(Host host, Duration timeout) throws IOException, InterruptedException {
+    public void disable() throws IOException {
+        if (isManaged && state().text("UnitFileState").equals("enabled")) {
+            systemctl("disable", NAME);
+            changes.accept("disabled the service");
+        }
+        if (stop()) {
+            changes.accept("stopped the service");
+        }
+    }
+
+    /** Throws unless the stopped service passes a {@link ServiceTrial}. */
+    public void tryOut(Host host) throws IOException, InterruptedException {
+        systemctl("daemon-reload");
+        Closeable request = ServiceTrial.request(host.directory());
+        try (request) {
+            try {
+                resume();
+                await(() -> Files.exists(host.directory().trial()) ? "its trial start has not ended" : null);
+            } finally {
+                stop();
+                Owner.delete(host.directory().trial());
+            }
+        }
+    }
+
+    /**
+     * Runs the member with its present settings, and waits until it votes and has a backup. False if the start is left
+     * to the operator.
+     */
+    public boolean start(Host host) throws IOException, InterruptedException {
+        boolean isCurrent = host.directory() == null || MemberStatus.isCurrent(host.directory(), configFile);
         if (!isManaged) {
-            out.accept("Start the member "
-                    + (isPackaged(configFile) ? "with 'systemctl enable --now stele', or as the user stele " : "")
-                    + "with: stele --config-file " + configFile);
+            if (!host.isRunning()) {
+                out.accept("Start the member "
+                        + (isPackaged(configFile) ? "with 'systemctl enable --now stele', or as the user stele " : "")
+                        + "with: stele --config-file " + configFile);
+            } else if (!isCurrent) {
+                out.accept("Restart the member, because it runs with its earlier settings.");
+            }
             return false;
         }
-        systemctl("daemon-reload");
-        systemctl("enable", "--now", "--no-block", NAME);
-        out.accept("Started the service; waiting until the member votes.");
-        long startNs = System.nanoTime();
-        LocalAdmin admin = new LocalAdmin(host);
-        for (String obstacle = admin.obstacle(); obstacle != null; obstacle = admin.obstacle()) {
-            Thread.sleep(POLL_MS);
-            if (!isRunning()) {
-                throw new IOException("the service has stopped; 'journalctl -u stele' shows why");
-            }
-            if (System.nanoTime() - startNs > timeout.toNanos()) {
-                throw new IOException("the member does not vote yet (" + obstacle
-                        + "); it keeps trying, and 'journalctl -u stele' shows its progress");
-            }
+        if (!state().text("UnitFileState").equals("enabled")) {
+            systemctl("enable", NAME);
+            changes.accept("enabled the service");
+        }
+        if (!isCurrent || !isRunning(state())) {
+            boolean wasRunning = stop();
+            Owner.delete(host.records().status());
+            systemctl("daemon-reload");
+            resume();
+            changes.accept(wasRunning ? "restarted the service" : "started the service");
+        }
+        await(() -> obstacleToServing(host));
+        if (host.directory() != null && host.config().optional().backup().isEnabled()) {
+            backupWorkedNs = System.nanoTime();
+            await(() -> obstacleToBackup(host));
+            out.accept("ok: the backup can be restored");
         }
         out.accept("Member " + host.config().name() + " serves at " + host.clientUrl() + ".");
         return true;
     }
 
-    /** A unit whose start waits for its dependencies is inactive, but has a job. */
-    private static boolean isRunning() throws IOException {
-        return systemctl("show", "--property=ActiveState,Job", NAME)
-                .lines()
-                .anyMatch(line -> line.matches("ActiveState=(active|activating|deactivating|reloading)|Job=[1-9].*"));
+    private static String obstacleToServing(Host host) throws IOException {
+        if (host.directory() != null && !MemberStatus.read(host.directory()).isReady()) {
+            return "it has no leader, or has not caught up";
+        }
+        if (host.hasCa()) {
+            return new LocalAdmin(host).obstacle();
+        }
+        ListenUrl url = host.config().listenClientUrls().get(0);
+        return state().text("ActiveState").equals("active") && (url.isUnix() || PathCheck.isOpen(url))
+                ? null
+                : "it is still starting";
     }
 
-    private static String quoted(String path) {
-        return '"' + path.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + '"';
+    private String obstacleToBackup(Host host) throws IOException {
+        MemberStatus status = MemberStatus.read(host.directory());
+        if (status.backupProblem().isEmpty()) {
+            backupWorkedNs = System.nanoTime();
+            return status.hasBackup() ? null : "its first backup is not complete";
+        }
+        if (System.nanoTime() - backupWorkedNs > BACKUP_PATIENCE.toNanos()) {
+            throw new IOException("the member serves, but its backup fails: " + status.backupProblem()
+                    + "; remove the cause, and run 'stele configure'");
+        }
+        return status.backupProblem();
+    }
+
+    private void await(Obstacle purpose) throws IOException, InterruptedException {
+        long startNs = System.nanoTime();
+        long earlierRestarts = Long.MAX_VALUE;
+        long reportedNs = startNs;
+        while (true) {
+            Fields state = state(); // first, because a trial meets its purpose and then stops
+            String obstacle = purpose.find();
+            if (obstacle == null) {
+                return;
+            }
+            earlierRestarts = Math.min(earlierRestarts, state.number("NRestarts"));
+            if (!isRunning(state) || state.number("NRestarts") - earlierRestarts > RESTARTS_MAX) {
+                throw withJournal("the service has failed");
+            }
+            if (System.nanoTime() - startNs > timeout.toNanos()) {
+                throw withJournal("the member is not ready yet (" + obstacle + ")");
+            }
+            if (System.nanoTime() - reportedNs > REPORT_INTERVAL.toNanos()) {
+                reportedNs = System.nanoTime();
+                Stream.concat(
+                                Stream.of("waiting for the member: " + obstacle),
+                                journal().stream()
+                                        .filter(line -> line.matches(".* (WARN|ERROR) .*"))
+                                        .map(line -> "journal: " + line))
+                        .filter(reported::add)
+                        .forEach(out);
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    /** Prints the journal's last lines. The error names the member's own last complaint. */
+    private IOException withJournal(String failure) {
+        List<String> lines = journal();
+        lines.forEach(line -> out.accept("journal: " + line));
+        return new IOException(failure
+                + lines.stream()
+                        .filter(line -> line.startsWith("stele: ") || line.contains(" ERROR "))
+                        .reduce((earlier, later) -> later)
+                        .map(line -> ": " + line.replaceFirst("^stele: ", ""))
+                        .orElse("; see the journal's lines above"));
+    }
+
+    /** The service's last lines since this command has started it, without stack frames. */
+    private List<String> journal() {
+        try {
+            execute(List.of("journalctl", "--sync"));
+            List<String> lines = execute(List.of(
+                            "journalctl",
+                            "--unit=" + NAME,
+                            "--output=cat",
+                            "--quiet",
+                            "--lines=200",
+                            "--since=@" + journalFrom.getEpochSecond()))
+                    .lines()
+                    .filter(line -> !line.matches("\\s+(at |\\.\\.\\.).*"))
+                    .toList();
+            return lines.subList(Math.max(0, lines.size() - JOURNAL_LINES_MAX), lines.size());
+        } catch (IOException e) {
+            return List.of(e.getMessage());
+        }
+    }
+
+    private static boolean hasSystemd() {
+        return Files.isDirectory(Path.of("/run/systemd/system"));
+    }
+
+    private static Fields state() throws IOException {
+        return Fields.parse(
+                systemctl("show", "--property=ActiveState,Job,NRestarts,NeedDaemonReload,UnitFileState,User", NAME));
+    }
+
+    /** A unit whose start waits for its dependencies is inactive, but has a job. */
+    private static boolean isRunning(Fields state) {
+        return state.text("ActiveState").matches("active|activating|deactivating|reloading")
+                || state.text("Job").matches("[1-9].*");
     }
 
     private static String systemctl(String... arguments) throws IOException {
-        List<String> command =
-                Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList();
+        return execute(
+                Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList());
+    }
+
+    private static String execute(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
         if (process.onExit().join().exitValue() != 0) {

@@ -241,6 +241,11 @@ public final class MemberConnection implements AutoCloseable {
         change(MemberOperation.REMOVE, removedId, "");
     }
 
+    /** Needs the client port. */
+    public void update(long movedId, String peerUrls) throws IOException {
+        change(MemberOperation.UPDATE, movedId, peerUrls);
+    }
+
     /** Removes a member and adds a learner in its place. Needs the client port. */
     public void replace(long replacedId, String peerUrls) throws IOException {
         change(MemberOperation.REPLACE, replacedId, peerUrls);

@@ -94,6 +94,20 @@ public final class StoredMember {
                 new VolumeReport(known.clusterId(), id, url, log.term(), log.index(), voters, survivor.origin()));
     }
 
+    /** The member list as of the last checkpoint. Throws {@link StorageException} if it is damaged or in use. */
+    public static List<MemberRecord> members(Path directory) {
+        try (DiskFileStore files = DiskFileStore.openExisting(directory)) {
+            DirectoryVersions.check(files, FeatureLevel.CURRENT);
+            PageStoreContext context = new PageStoreContext().fileName(SetAsideStates.pageFile(files));
+            if (!files.exists(context.fileName())) {
+                return List.of();
+            }
+            try (PageStore store = PageStore.open(files, context)) {
+                return MemberTable.in(store).members();
+            }
+        }
+    }
+
     /** For a recovery: adds the log on this pod's disk to a survey in which its member is stopped and others run. */
     public static Survey addTo(Survey survey, int self, Path directory, Path walDirectory, Roster roster) {
         if (survey.pod(self).state() != Sighting.State.NO_MEMBER || !survey.hasMember()) {

@@ -51,7 +51,7 @@ public final class Surveyor {
         dialer = needsTls ? tlsDialer(peerTls) : new PeerDialer(null);
     }
 
-    static PeerDialer tlsDialer(TlsSettings settings) {
+    public static PeerDialer tlsDialer(TlsSettings settings) {
         NamelessCertificates.install();
         boolean isSelfSigned = settings.autoTls() && settings.certFile() == null;
         return new PeerDialer(TlsContext.forClient(

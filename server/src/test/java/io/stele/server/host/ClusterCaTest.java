@@ -40,12 +40,12 @@ class ClusterCaTest {
         Instant time = now;
         for (int i = 0; i < 20; i++) {
             time = time.plus(Duration.ofDays(random.nextInt(-200, 500)));
-            ClusterCa.load(host).renew(List.of(), time, VALIDITY);
+            ClusterCa.load(host).renew(List.of(), false, time, VALIDITY);
             for (CertificateFiles files : List.of(host.member(), host.admin())) {
                 assertFalse(first(files.certFile()).getNotBefore().toInstant().isAfter(time));
                 assertTrue(first(files.certFile()).getNotAfter().toInstant().isAfter(time.plus(Duration.ofDays(182))));
             }
-            assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, time, VALIDITY));
+            assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, false, time, VALIDITY));
         }
         assertEquals(key, Files.readString(host.member().keyFile()));
     }
@@ -55,9 +55,9 @@ class ClusterCaTest {
         HostDirectory host = create("host");
         HostDirectory next = create("next");
         Files.writeString(host.caCertificate(), Files.readString(next.caCertificate()), StandardOpenOption.APPEND);
-        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, now, VALIDITY));
+        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, false, now, VALIDITY));
         Files.copy(next.caKey(), host.caKey(), StandardCopyOption.REPLACE_EXISTING);
-        assertEquals(2, ClusterCa.load(host).renew(NAMES, now, VALIDITY).size());
+        assertEquals(2, ClusterCa.load(host).renew(NAMES, false, now, VALIDITY).size());
         assertTrue(ClusterCa.isSignedBy(first(host.member().certFile()), first(next.caCertificate())));
     }
 
@@ -74,13 +74,13 @@ class ClusterCaTest {
         HostDirectory next = create("next");
         Files.writeString(host.caCertificate(), Files.readString(next.caCertificate()), StandardOpenOption.APPEND);
         Files.copy(next.caKey(), host.caKey(), StandardCopyOption.REPLACE_EXISTING);
-        ClusterCa.load(host).renew(List.of(), now, VALIDITY);
+        ClusterCa.load(host).renew(List.of(), false, now, VALIDITY);
         ClusterCa.load(host).issueClient(client, Owner.CALLER, "root", VALIDITY);
 
         for (CertificateFiles files : all) {
             assertFalse(stolen.contains(first(files.certFile()).getPublicKey()), files.toString());
         }
-        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, now, VALIDITY));
+        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, false, now, VALIDITY));
     }
 
     @Test
@@ -88,8 +88,9 @@ class ClusterCaTest {
         HostDirectory host = create("host");
         Files.delete(host.member().keyFile());
         assertEquals(
-                List.of(host.member().certFile()), ClusterCa.load(host).renew(List.of("127.0.0.1"), now, VALIDITY));
-        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, now, VALIDITY));
+                List.of(host.member().certFile()),
+                ClusterCa.load(host).renew(List.of("127.0.0.1"), false, now, VALIDITY));
+        assertEquals(List.of(), ClusterCa.load(host).renew(NAMES, false, now, VALIDITY));
     }
 
     @Test
@@ -113,8 +114,8 @@ class ClusterCaTest {
 
     private HostDirectory create(String name) throws IOException {
         HostDirectory host = new HostDirectory(Files.createDirectory(path.resolve(name)));
-        ClusterCa.create(host, now);
-        ClusterCa.load(host).renew(NAMES, now, VALIDITY);
+        ClusterCa.install(host, ClusterCa.Authority.create(now));
+        ClusterCa.load(host).renew(NAMES, false, now, VALIDITY);
         return host;
     }
 

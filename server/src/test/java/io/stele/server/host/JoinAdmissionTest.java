@@ -61,7 +61,7 @@ class JoinAdmissionTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        ClusterCa.create(new HostDirectory(path), NOW);
+        ClusterCa.install(new HostDirectory(path), ClusterCa.Authority.create(NOW));
         tokens = new TokenStore(new HostDirectory(path));
         members.listed.addAll(List.of(member(1, "m1", url(1)), member(2, "m2", url(2))));
     }

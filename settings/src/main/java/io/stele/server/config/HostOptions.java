@@ -26,6 +26,24 @@ public final class HostOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private String validity;
 
+    @Option(
+            names = "--host-san",
+            paramLabel = "HOSTS",
+            defaultValue = "",
+            description = "Further names or addresses for the member's certificate in --host-dir, such as a load"
+                    + " balancer's.")
+    @SuppressWarnings("UnusedVariable") // read by its name
+    private String moreNames;
+
+    @Option(
+            names = "--host-detected-address",
+            paramLabel = "IP",
+            defaultValue = "",
+            description = "The address that 'stele init' or 'stele join' has detected. If the host gets another in the"
+                    + " same subnet instead, the packaged service moves the member there as it starts.")
+    @SuppressWarnings("UnusedVariable") // read by its name
+    private String detectedAddress;
+
     /** Null if the flag is not set. */
     public Path directory() {
         return directory == null || directory.toString().isEmpty() ? null : directory;

@@ -8,6 +8,7 @@ public final class LaunchSettings {
     private long warmUpTimeoutNs;
     private int leaderPriority = RaftConfig.LEADER_PRIORITY_DEFAULT;
     private BooleanSupplier inviting = () -> false;
+    private Runnable onCatchingUp = () -> {};
 
     /** How long a member with peers may warm up; by default not at all. */
     public LaunchSettings warmUpTimeoutNs(long value) {
@@ -40,5 +41,15 @@ public final class LaunchSettings {
 
     public BooleanSupplier inviting() {
         return inviting;
+    }
+
+    /** Runs repeatedly during the launch, while the member knows a leader. It must not block. */
+    public LaunchSettings onCatchingUp(Runnable value) {
+        onCatchingUp = value;
+        return this;
+    }
+
+    public Runnable onCatchingUp() {
+        return onCatchingUp;
     }
 }

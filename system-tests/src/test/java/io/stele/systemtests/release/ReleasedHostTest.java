@@ -55,13 +55,9 @@ class ReleasedHostTest {
             Thread.sleep(50);
         }
         assertTrue(run(Cli.class, "auth", "status").contains("Authentication Status: true"));
-        String memberId = Pattern.compile("\\w+(?=, started)")
-                .matcher(run(Cli.class, "member", "list"))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group();
-        run(Cli.class, "member", "update", memberId, "--peer-urls=https://127.0.0.1:" + (port + 1));
+        String settings = read("stele.yaml");
+        run(Main.class, "init", "--config-file=" + directory.resolve("stele.yaml"), "--san=lb.test");
+        assertEquals(settings + "\nhost-san: lb.test", read("stele.yaml"));
 
         JoinToken token = JoinToken.parse(read("token"));
         int secondPort = freeHostPorts();
@@ -74,6 +70,8 @@ class ReleasedHostTest {
                 "--address=127.0.0.1",
                 "--port=" + secondPort,
                 "--ignore-checks=address,clock,disk");
+        assertTrue(read("second/host/members").contains("first=https://127.0.0.1:" + (port + 1)));
+        assertTrue(read("second/stele.yaml").contains("host-san: lb.test"));
         assertEquals(authority, read("second/host/ca.crt"));
         assertTrue(run(Cli.class, "member", "list").contains("https://127.0.0.1:" + (secondPort + 1)));
     }

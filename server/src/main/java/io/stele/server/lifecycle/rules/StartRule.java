@@ -68,13 +68,13 @@ public final class StartRule {
             return new Decision(
                     Action.WAIT,
                     "the volume is empty and no quorum answers; if a majority of the volumes is lost, run"
-                            + " 'stele cluster recover' in a pod that has data");
+                            + " 'stele recover' in a pod that has data");
         }
         String silent = Survey.describe(survey.concerned(pod -> pod.state() == Sighting.State.SILENT));
         return new Decision(
                 Action.REPORT_EMPTY,
                 "the volume is empty and no member answers; only an installation bootstraps a cluster, and after a"
-                        + " loss of all volumes 'stele cluster restore' brings it back"
+                        + " loss of all volumes 'stele restore' brings it back"
                         + (silent.isEmpty() ? "" : "; cannot reach " + silent));
     }
 

@@ -1,0 +1,52 @@
+package io.stele.server.cli;
+
+import io.stele.server.config.ConfigText;
+import io.stele.server.host.Host;
+import io.stele.server.host.HostSettings;
+import io.stele.server.host.SystemdUnit;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code stele configure}. */
+@Command(
+        name = "configure",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Apply these flags and your edits of the configuration to this host, and restart its member if"
+                + " they need that. Run it on one host at a time.")
+final class ConfigureCommand implements Callable<Integer> {
+    @Mixin
+    private HostSetup setup;
+
+    /** From the packaged unit, as root. */
+    @Option(names = "--before-start", hidden = true)
+    private boolean isBeforeStart;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (isBeforeStart) {
+            prepare(setup.file());
+            return 0;
+        }
+        Host present = setup.open();
+        if (present == null || !present.isSetUp()) {
+            throw setup.file().notSetUp();
+        }
+        setup.start(setup.reconfigure());
+        return 0;
+    }
+
+    /** By hand, a missing directory must stay missing: with an empty one, the member could bootstrap. */
+    private static void prepare(HostFile file) throws IOException {
+        HostSettings settings = new HostSettings(file.path());
+        if (!settings.value("host-dir").isEmpty()) {
+            settings.followAddress();
+            ConfigText text = settings.text();
+            Host host = file.describe(text);
+            file.convergence(host).system(text, SystemdUnit.account(file.path(), host));
+        }
+    }
+}

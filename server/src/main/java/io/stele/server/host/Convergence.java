@@ -1,0 +1,240 @@
+package io.stele.server.host;
+
+import io.stele.server.config.ConfigText;
+import io.stele.storage.wal.Superblock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Derives everything on a host from its settings. Each step compares before it writes, replaces a file atomically and
+ * reports what it has changed. So a run completes an interrupted one, and a second run changes nothing.
+ *
+ * <p>A command takes all steps. The service takes them in two parts: {@link #system} as root before the member starts,
+ * and {@link #credentials} in the member, which also {@linkplain LocalAdmin#publish publishes} its URLs.
+ */
+public final class Convergence {
+    private final Host host;
+    private final Consumer<String> changes;
+    private final Consumer<String> warnings;
+
+    public Convergence(Host host, Consumer<String> changes, Consumer<String> warnings) {
+        this.host = host;
+        this.changes = changes;
+        this.warnings = warnings;
+    }
+
+    /** {@code settings} describe this host. They are written last, when all that they name exists. */
+    public void run(ConfigText settings, Owner service) throws IOException {
+        directories(settings.path(), service);
+        credentials(false);
+        configuration(settings, service);
+    }
+
+    /** The steps that need root. */
+    public void system(ConfigText settings, Owner service) throws IOException {
+        directories(settings.path(), service);
+        configuration(settings, service);
+    }
+
+    /** A certificate loses a name only as the member starts, because a running member may still go by it. */
+    public void credentials(boolean isStarting) throws IOException {
+        if (!host.hasCa()) {
+            return;
+        }
+        certificates(isStarting);
+        if (Contexts.updateForHost(host)) {
+            changes.accept("wrote " + host.directory().context());
+        }
+    }
+
+    void certificates(boolean isStarting) throws IOException {
+        HostDirectory directory = host.directory();
+        ClusterCa.exclusively(directory, () -> {
+            keepOwnNames(host, List.of(directory.member().certFile()));
+            List<String> names = new ArrayList<>(host.certificateNames());
+            names.addAll(Host.items(Files.readString(directory.names()).replace('\n', ',')));
+            ClusterCa.load(directory)
+                    .renew(names, isStarting, Instant.now(), host.certificateValidity())
+                    .forEach(file -> changes.accept("renewed the certificate " + file));
+        });
+        for (Path key : List.of(
+                directory.caKey(),
+                directory.member().keyFile(),
+                directory.admin().keyFile())) {
+            if (Files.isRegularFile(key, LinkOption.NOFOLLOW_LINKS)
+                    && !mode(key).endsWith("---")) {
+                Owner.view(key).setPermissions(PosixFilePermissions.fromString(Owner.PRIVATE));
+                changes.accept("closed " + key + " to other users");
+            }
+        }
+    }
+
+    /** Once: records the names that only a certificate has, because the operator or release 0.6.0 has issued it. */
+    static void keepOwnNames(Host host, List<Path> certificates) throws IOException {
+        if (!Files.exists(host.directory().names())) {
+            Set<String> names = new TreeSet<>();
+            certificates.forEach(file -> names.addAll(ClusterCa.namesIn(file)));
+            host.certificateNames().forEach(name -> names.remove(ClusterCa.canonical(name)));
+            host.directory()
+                    .owner()
+                    .write(
+                            host.directory().names(),
+                            names.stream().map(name -> name + "\n").collect(Collectors.joining()),
+                            Owner.PUBLIC);
+        }
+    }
+
+    /** A home directory that root cannot write, as on NFS, does not fail the command. */
+    public void userContext(SystemUser user, boolean creates) {
+        try {
+            if (Contexts.isFromHost(host, user) || (creates && !Files.exists(Contexts.fileOf(user)))) {
+                if (Contexts.updateForUser(host, user)) {
+                    changes.accept("wrote " + Contexts.fileOf(user));
+                }
+            } else if (creates) {
+                warnings.accept("the context of another cluster stays in " + user.home() + "; use 'sudo stelectl'");
+            }
+        } catch (IOException e) {
+            warnings.accept("cannot write a context in " + user.home() + " (" + e + "); use 'sudo stelectl'");
+        }
+    }
+
+    private void directories(Path configFile, Owner service) throws IOException {
+        List<Path> writable = new ArrayList<>();
+        for (Path directory : host.dataDirectories()) {
+            writable.add(directory(
+                    directory, service, Owner.PRIVATE_DIRECTORY, Superblock.NAME, "wal.headers", "before-restore-1"));
+        }
+        if (host.directory() == null) {
+            return; // by hand, the rest is the operator's
+        }
+        writable.add(directory(host.directory().path(), service, Owner.PUBLIC_DIRECTORY, "setup"));
+        for (Path directory : host.outputDirectories()) {
+            boolean isBackup =
+                    directory.equals(host.config().optional().backup().directory());
+            try {
+                writable.add(
+                        directory(directory, service, isBackup ? Owner.PRIVATE_DIRECTORY : Owner.PUBLIC_DIRECTORY));
+            } catch (IOException e) { // on NFS, the service's user may do what root may not
+                warnings.accept("cannot prepare " + directory + ": " + e);
+                writable.add(directory);
+            }
+        }
+        if (SystemdUnit.isPackaged(configFile)) {
+            sandbox(Sandbox.text(host, writable));
+            openInstallation(service);
+        }
+    }
+
+    /**
+     * Gives the service a directory that is empty or has one of the member's files, so a wrong setting gives nothing
+     * else away. Returns its real path.
+     */
+    private Path directory(Path directory, Owner service, String mode, String... ownFiles) throws IOException {
+        if (service.user() != null && hasForeignLink(directory.toAbsolutePath())) {
+            return directory;
+        }
+        if (!Files.isDirectory(directory)) {
+            requireRestart();
+            Owner.CALLER.createDirectories(directory.toAbsolutePath().getParent(), Owner.PUBLIC_DIRECTORY);
+            service.createDirectories(directory, mode);
+            changes.accept("created " + directory);
+        }
+        Path real = directory.toRealPath();
+        boolean isMembers = Stream.of(ownFiles).anyMatch(name -> Files.exists(real.resolve(name)));
+        boolean isUnshared = Owner.isRoots(real) && !mode(real).substring(3).contains("w");
+        if ((isMembers || ((isUnshared || ownFiles.length > 0) && isUnused(real))) && service.takeAll(real)) {
+            changes.accept("gave " + directory + " to the service's user");
+        }
+        return real;
+    }
+
+    /** Whether a directory has no more than a member leaves that failed to start, or whose data was set aside. */
+    public static boolean isUnused(Path directory) throws IOException {
+        return !Files.exists(directory)
+                || Owner.entries(directory).stream()
+                        .allMatch(entry -> entry.getFileName()
+                                .toString()
+                                .matches("lock|before-restore-\\d+|backup-destination|\\.(trial|warm-up)"));
+    }
+
+    /** Root does not follow a link that the service's user could have made. */
+    private static boolean hasForeignLink(Path path) throws IOException {
+        return path != null
+                && ((Files.isSymbolicLink(path) && !Owner.isRoots(path)) || hasForeignLink(path.getParent()));
+    }
+
+    private void sandbox(String text) throws IOException {
+        boolean differs =
+                !Files.exists(Sandbox.FILE) || !Files.readString(Sandbox.FILE).equals(text);
+        if (differs) {
+            requireRestart();
+            Owner.CALLER.createDirectories(Sandbox.FILE.getParent(), Owner.PUBLIC_DIRECTORY);
+            Owner.CALLER.write(Sandbox.FILE, text, Owner.PUBLIC);
+            changes.accept("wrote " + Sandbox.FILE);
+        }
+        SystemdUnit.reload(differs);
+    }
+
+    /** A running member keeps the sandbox with which it has started. */
+    private void requireRestart() throws IOException {
+        if (host.directory() != null) {
+            Owner.delete(host.directory().startedWith());
+        }
+    }
+
+    /** Under a strict umask, a tarball's directories and the class archive are root's alone. */
+    private void openInstallation(Owner service) throws IOException {
+        List<Path> paths = Stream.of("/etc/stele", "/opt/stele", "/opt/stele/lib/cds")
+                .map(Path::of)
+                .filter(Files::isDirectory)
+                .toList();
+        for (Path path : paths) {
+            if (!service.mayRead(path)) {
+                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(Owner.PUBLIC_DIRECTORY));
+                changes.accept("opened " + path + " for the service's user");
+            }
+        }
+    }
+
+    /** Writes only an edit, and only over the text that it was made to. */
+    public void configuration(ConfigText wanted, Owner service) throws IOException {
+        if (!Files.exists(wanted.path())) {
+            Owner.CALLER.write(wanted.path(), wanted.text(), Owner.PUBLIC);
+            changes.accept("wrote " + wanted.path());
+            return;
+        }
+        Path file = wanted.path().toRealPath();
+        ConfigText present = ConfigText.read(file);
+        if (!wanted.text().equals(wanted.original()) && !wanted.text().equals(present.text())) {
+            if (!present.text().equals(wanted.original())) {
+                throw new IOException(wanted.path() + " was edited while this command ran; run it again");
+            }
+            Owner.of(file).write(file, wanted.text(), mode(file));
+            Set<String> flags = new TreeSet<>(present.values().keySet());
+            flags.addAll(wanted.values().keySet());
+            flags.removeIf(flag -> present.value(flag).equals(wanted.value(flag)));
+            changes.accept("set " + String.join(", ", flags) + " in " + wanted.path());
+        }
+        if (host.directory() != null && !service.mayRead(file)) {
+            Owner.view(file).setGroup(service.group());
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+            changes.accept("opened " + file + " for the service's group");
+        }
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+}

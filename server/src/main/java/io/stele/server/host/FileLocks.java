@@ -1,0 +1,40 @@
+package io.stele.server.host;
+
+import io.stele.transport.PrivateFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+
+/** Locks between the processes of one host. Each ends with its process. */
+final class FileLocks {
+    private FileLocks() {}
+
+    /** Opens a lock file that both root and the directory's owner can use. */
+    static FileChannel open(Path file) throws IOException {
+        FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                PrivateFiles.fileMode(file));
+        try {
+            Owner.of(file.toAbsolutePath().getParent()).take(file);
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /** The holder itself must not ask, because closing any channel of the file ends its lock. */
+    static boolean isHeld(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(file)) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.stele.server.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerOptions;
+import io.stele.transport.tls.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class CaReplacementTest {
+    @TempDir
+    Path path;
+
+    private final Map<String, Host> hosts = new TreeMap<>();
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldKeepAllHostsTrustingEachOtherWhereverItIsInterrupted(int seed) throws IOException {
+        SplittableRandom random = new SplittableRandom(seed);
+        ClusterCa.Authority old = ClusterCa.Authority.create(Instant.now());
+        for (String name : List.of("m0", "m1", "m2")) {
+            hosts.put(name, host(name, old));
+        }
+        int[] failuresLeft = {4};
+        CaReplacement.Link link = (member, request) -> {
+            boolean fails = random.nextInt(4) == 0 && failuresLeft[0]-- > 0;
+            if (!fails || random.nextBoolean()) {
+                CaReplacement.take(hosts.get(member.name()), request, change -> {});
+            }
+            assertMutualTrust();
+            if (fails) {
+                throw new IOException("injected");
+            }
+        };
+
+        for (boolean isDone = false; !isDone; ) {
+            Host host = hosts.get("m" + random.nextInt(hosts.size()));
+            List<InitialMember> others = hosts.values().stream()
+                    .filter(other -> !other.equals(host))
+                    .map(Host::self)
+                    .toList();
+            CaReplacement replacement = new CaReplacement(host, others, link, change -> {});
+            try {
+                if (replacement.isUnderWay()) {
+                    replacement.finish();
+                    isDone = true;
+                } else {
+                    replacement.begin(null);
+                }
+            } catch (IOException e) {
+                assertEquals("injected", e.getCause().getMessage());
+            }
+        }
+
+        assertMutualTrust();
+        for (Host host : hosts.values()) {
+            assertEquals(1, Pem.certificates(host.directory().caCertificate()).size());
+            assertNotEquals(
+                    old.key(), ClusterCa.load(host.directory()).authority().key());
+            assertFalse(Files.exists(host.directory().nextCaKey()));
+        }
+    }
+
+    @Test
+    void shouldTakeAStepOnlyFromAMember() throws IOException {
+        Host host = host("m0", ClusterCa.Authority.create(Instant.now()));
+        HostDirectory client =
+                host("client", ClusterCa.load(host.directory()).authority()).directory();
+        ClusterCa.load(client).issueClient(client.member(), Owner.CALLER, ClusterCa.ROOT, Duration.ofDays(1));
+        ClusterCa.Authority next = ClusterCa.Authority.create(Instant.now());
+        Fields request = CaReplacement.request(CaReplacement.Step.TRUST, next);
+        ListenUrl url = Host.joinUrl(host.peerUrl());
+        JoinListener listener = new JoinListener(host);
+        try (listener) {
+            assertThrows(
+                    JoinRefusedException.class,
+                    () -> call(JoinConnection.open(url, ClusterCa.load(client).pin()), request));
+            assertThrows(IOException.class, () -> call(JoinConnection.openAsMember(url, client), request));
+            assertFalse(Files.exists(host.directory().nextCaKey()));
+
+            call(JoinConnection.openAsMember(url, host.directory()), request);
+        }
+        assertEquals(next, ClusterCa.loadNewest(host.directory()).authority());
+    }
+
+    private static void call(JoinConnection connection, Fields request) throws IOException {
+        try (connection) {
+            connection.call(request);
+        }
+    }
+
+    private void assertMutualTrust() {
+        for (Host host : hosts.values()) {
+            X509Certificate issuer =
+                    Pem.certificates(host.directory().member().certFile()).get(1);
+            hosts.values()
+                    .forEach(other -> assertTrue(
+                            Pem.certificates(other.directory().caCertificate()).contains(issuer),
+                            other + " refuses " + host));
+        }
+    }
+
+    private Host host(String name, ClusterCa.Authority authority) throws IOException {
+        HostDirectory directory = new HostDirectory(Files.createDirectory(path.resolve(name)));
+        ServerOptions options = CommandLine.populateCommand(
+                new ServerOptions(), "--name=" + name, "--listen-peer-urls=http://127.0.0.1:" + (HostPorts.free() + 1));
+        Host host = new Host(options.fromFlags(), directory, Duration.ofDays(365), Map.of());
+        ClusterCa.install(directory, authority);
+        new Convergence(host, change -> {}, warning -> {}).certificates(true);
+        return host;
+    }
+}
