@@ -25,10 +25,23 @@ instead 'to-time 14:10' "to-time '$(now) UTC'"
 stelectl lease revoke "$ended"
 eventually "the deletion is backed up" prints "to $((before + 1))," stele backup list --backup-dir /mnt/backup/stele
 
-run --initial-cluster-token 'restored 302 keys'
+# A member of another cluster restores, so that this one can go on.
+members=m1=http://10.0.0.1:3380,m2=http://10.0.0.2:3380,m3=http://10.0.0.3:3380
+printf '%s\n' 'name: m1' 'data-dir: /var/lib/stele/data' 'backup-dir: /mnt/backup/stele' \
+    'listen-peer-urls: http://10.0.0.1:3380' "initial-cluster: $members" >restored.yaml
+instead 'stele restore' 'stele restore --config-file restored.yaml'
+run 'stele restore' 'restored 302 keys'
+rm -r /var/lib/stele/data
+
+# restore_offline NUMBER FLAG...
+restore_offline() {
+    stele backup restore --backup-dir /mnt/backup/stele --data-dir "m$1" --name "m$1" --initial-cluster "$members" \
+        --initial-advertise-peer-urls "http://10.0.0.$1:3380" "${@:2}" >"$output"
+}
+restore_offline 1 --to-revision "$before"
 first=$(restored_cluster)
-eval "$(sed "s/--to-time '.*'/$(sed -n 's/.*same state: //p' "$output")/; s/data --name m1/m2 --name m2/
-    s/urls https:..10.0.0.1/urls https:\/\/10.0.0.2/" <<<"$manual_command")" >"$output"
+read -ra same_state < <(sed -n 's/.*same state: //p' "$output")
+restore_offline 2 "${same_state[@]}"
 [[ $(restored_cluster) == "$first" ]] || fail "the second member was restored into another cluster"
 
 run 'backup deletions' "revision $((before + 1)) at .* deleted 302 keys"
@@ -44,4 +57,4 @@ export STELECTL_DIAL_TIMEOUT=1m STELECTL_COMMAND_TIMEOUT=1m
 printed 'skipped /app/ended'
 run 'rm -r rescue'
 diff <(sort expected) <(content)
-run 'stele snapshot restore' 'restored 304 keys'
+run 'stele restore --snapshot' 'restored 304 keys'

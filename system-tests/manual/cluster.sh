@@ -142,9 +142,8 @@ run_when_allowed id_of_m3
 await_members 1 12 13
 
 for i in 2 3; do stop_member $i; done
-leave --force-new-cluster 'ready to serve'
-end_process "$(xargs <"/proc/$!/task/$!/children")" # the member that runuser has started
-systemctl start stele
+run 'stele recover' Accepted
+systemctl restart stele
 prints '^blue$' stelectl get app/colour
 prints '^1$' eval 'stelectl member list | wc -l'
 

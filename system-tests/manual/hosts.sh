@@ -4,16 +4,16 @@
 
 # as_host NAME COMMAND...
 as_host() {
-    mkdir -p "/run/$1"/{etc,data,run/systemd/system}
+    mkdir -p "/run/$1"/{etc,units,data,run/systemd/system}
     ln -s "$work/$1.log" "/run/$1/run/stele.log"
     # shellcheck disable=SC2016 # the inner shell expands them
     ip netns exec "$1" unshare --mount --uts bash -ec 'hostname "$0"; mount -t tmpfs shm /dev/shm
+        mount --bind "/run/$0/units" /etc/systemd/system/stele.service.d
         mount --bind "/run/$0/etc" /etc/stele; mount --bind "/run/$0/data" /var/lib/stele; mount --bind "/run/$0/run" /run
         cd /; "$@"' "$@"
 }
 
-lose() { touch "/run/$1/run/stele.stop" && flock "/run/$1/run/stele.lock" true; }
-has_new_ca() { openssl verify -CAfile new-ca.crt /etc/stele/host/{member,admin}.crt; }
+has_new_ca() { ! cmp -s old-ca.crt /etc/stele/host/ca.crt && cmp {/etc/stele,/run/m3/etc}/host/ca.crt; }
 
 unset SUDO_USER
 export HOME=$work/home STELE_ELECTION_TIMEOUT=2000
@@ -49,15 +49,9 @@ if STELECTL_CONTEXT=alice/context stelectl get greeting &>"$output"; then fail "
 printed 'permission denied'
 run 'stele token' '^stele join stele1_'
 run 'stele replace' '^stele join stele1_'
-stelectl snapshot save backup.db &>"$output"
-stelectl put app/colour red >"$output"
-lose m2
-lose m3
-run 'stele recover' 'Member m1 serves'
-prints '^red$' stelectl get app/colour
-run 'stele restore' 'Member m1 serves'
+cp /etc/stele/host/ca.crt old-ca.crt
+run 'replace-ca --finish'
+has_new_ca || fail "the hosts do not have the new CA"
 STELECTL_CONTEXT=alice/context prints '^blue$' stelectl get app/colour
-run 'new-ca.key /etc'
-eventually "the certificates are from the new CA" has_new_ca
-run_rest
-prints '^hello$' stelectl get greeting
+run 'stele reset' 'removed member m1'
+eventually "the other members serve" env STELECTL_CONTEXT=alice/context stelectl get app/colour
