@@ -94,6 +94,7 @@ final class RequestedMovesTest implements SimPeerFaults {
         List<Member> members = start(count, new Random(count + movedCount));
         List<Member> moved = members.subList(0, movedCount);
         move(moved);
+        cluster.until("the quorum is lost", () -> members.stream().noneMatch(Member::isLeader));
 
         cluster.movedMembers =
                 moved.stream().map(member -> member.name + "=" + url(member)).collect(Collectors.joining(","));
