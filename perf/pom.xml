@@ -24,6 +24,21 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-client</artifactId>
     </dependency>
+    <!-- For stelectl's context. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-ctl</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <!-- Student's distribution, in the version that JMH brings. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-math3</artifactId>
+      <version>3.6.1</version>
+    </dependency>
     <!-- For etcd's gRPC stubs. -->
     <dependency>
       <groupId>io.stele</groupId>

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 public final class Bench {
     private Bench() {}
 
-    /** Runs the command that the arguments name; exits with 0, 1 if it failed, or 2 if the arguments are wrong. */
+    /** Runs the command that the arguments name; exits with 0, 1 (failed), 2 (wrong arguments) or 3 (invalid). */
     public static void main(String[] args) {
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);

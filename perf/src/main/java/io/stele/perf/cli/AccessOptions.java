@@ -1,14 +1,38 @@
 package io.stele.perf.cli;
 
+import io.stele.client.cli.ConnectionFlags;
+import io.stele.client.cli.text.CliException;
 import io.stele.perf.load.Access;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The TLS and authentication options, with etcdctl's names. */
+/** The TLS and authentication options, with etcdctl's names, and what stelectl's context adds to them. */
+@SuppressWarnings("UnusedVariable") // they are read by name, which also serves a second cluster's options
 final class AccessOptions {
+    static final String ENDPOINTS_DEFAULT = "Default: as for stelectl, from its context or else 127.0.0.1:2379";
+
+    private static final String SKIP = "insecure-skip-tls-verify";
+    private static final List<String> FLAGS = List.of("endpoints", "cacert", "cert", "key", SKIP, "user", "password");
+
+    /** Where a cluster is, and how to get in. */
+    record Connection(List<String> endpoints, Access access) {}
+
+    @Option(
+            names = "--context",
+            order = 99,
+            paramLabel = "FILE",
+            description = "A context of stelectl, or none. Default: the one that stelectl uses")
+    private String context;
+
     @Option(
             names = "--cacert",
             order = 100,
@@ -26,10 +50,7 @@ final class AccessOptions {
     @Option(names = "--key", order = 102, paramLabel = "FILE", description = "Private key of --cert.")
     private Path keyFile;
 
-    @Option(
-            names = "--insecure-skip-tls-verify",
-            order = 103,
-            description = "Use TLS and accept any server certificate.")
+    @Option(names = "--" + SKIP, order = 103, description = "Use TLS and accept any server certificate.")
     private boolean skipsVerification;
 
     @Option(names = "--user", order = 104, paramLabel = "NAME[:PASSWORD]", description = "Log in as this user.")
@@ -39,30 +60,96 @@ final class AccessOptions {
             names = "--password",
             order = 105,
             paramLabel = "TEXT",
-            defaultValue = "${env:STELE_BENCH_PASSWORD}",
             description = "Password of --user. Default: the variable STELE_BENCH_PASSWORD")
     private String password;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
+    /** From the flags alone, for commands that start their servers or name several. */
     Access toAccess() {
-        if ((certFile == null) != (keyFile == null)) {
-            throw new ParameterException(command.commandLine(), "--cert and --key must be given together");
+        Map<String, String> flags = given("--");
+        flags.merge("endpoints", given("--peer-").getOrDefault("endpoints", ""), String::concat);
+        return access("--", flags);
+    }
+
+    Connection connection() {
+        return resolve("--", context == null ? System.getenv() : ConnectionFlags.onlyContext(context));
+    }
+
+    /** A second cluster, whose flags have this prefix. It gets none of the first one's credentials. */
+    Connection other(String prefix, String otherContext) {
+        return resolve(prefix, ConnectionFlags.onlyContext(otherContext == null ? "none" : otherContext));
+    }
+
+    private Connection resolve(String prefix, Map<String, String> environment) {
+        try {
+            Map<String, String> given = given(prefix);
+            Map<String, String> flags = ConnectionFlags.complete(given, environment);
+            String endpoints = flags.getOrDefault("endpoints", "127.0.0.1:2379");
+            if (endpoints.startsWith("http://")) { // the scheme overrides a context's certificates
+                flags.keySet()
+                        .removeIf(name ->
+                                List.of("cacert", "cert", "key", SKIP).contains(name) && !given.containsKey(name));
+            }
+            return new Connection(
+                    Stream.of(endpoints.split(","))
+                            .map(String::strip)
+                            .map(EndpointConverter::endpoint)
+                            .toList(),
+                    access(prefix, flags));
+        } catch (CliException | IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }
-        boolean hasHttpsEndpoint = command.options().stream()
-                .filter(option -> option.longestName().endsWith("endpoints"))
-                .flatMap(option -> option.originalStringValues().stream())
-                .anyMatch(value -> value.contains("https://"));
-        boolean usesTls = hasHttpsEndpoint || caFile != null || certFile != null || skipsVerification;
-        Access access = new Access(usesTls, caFile, certFile, keyFile, skipsVerification, user, password);
-        if (user == null || password != null) {
+    }
+
+    private Map<String, String> given(String prefix) {
+        Map<String, String> flags = new HashMap<>();
+        for (String name : FLAGS) {
+            var option = command.commandLine().getParseResult().matchedOption(prefix + name);
+            if (option != null) {
+                Object value = option.getValue();
+                flags.put(
+                        name,
+                        name.equals("endpoints") ? String.join(",", option.originalStringValues()) : value.toString());
+            }
+        }
+        String secret = System.getenv(
+                "STELE_BENCH" + prefix.substring(1).replace('-', '_').toUpperCase(Locale.ROOT) + "PASSWORD");
+        if (secret != null && flags.containsKey("user")) {
+            flags.putIfAbsent("password", secret);
+        }
+        return flags;
+    }
+
+    private Access access(String prefix, Map<String, String> flags) {
+        if (flags.containsKey("cert") != flags.containsKey("key")) {
+            throw new ParameterException(
+                    command.commandLine(), prefix + "cert and " + prefix + "key must be given together");
+        }
+        Function<String, Path> file = name -> flags.containsKey(name) ? Path.of(flags.get(name)) : null;
+        boolean skips = flags.getOrDefault(SKIP, "").matches("(?i)1|t|true");
+        boolean usesTls = skips
+                || flags.containsKey("cacert")
+                || flags.containsKey("cert")
+                || flags.getOrDefault("endpoints", "").contains("https://");
+        String name = flags.get("user");
+        Access access = new Access(
+                usesTls,
+                file.apply("cacert"),
+                file.apply("cert"),
+                file.apply("key"),
+                skips,
+                name,
+                flags.get("password"));
+        if (name == null || access.password() != null) {
             return access;
         }
-        int colon = user.indexOf(':');
+        int colon = name.indexOf(':');
         if (colon <= 0) {
-            throw new ParameterException(command.commandLine(), "--user needs NAME:PASSWORD, or --password");
+            throw new ParameterException(
+                    command.commandLine(), prefix + "user needs NAME:PASSWORD, or " + prefix + "password");
         }
-        return access.as(user.substring(0, colon), user.substring(colon + 1));
+        return access.as(name.substring(0, colon), name.substring(colon + 1));
     }
 }

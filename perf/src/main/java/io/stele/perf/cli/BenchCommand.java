@@ -1,10 +1,11 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.answer.Regression;
 import io.stele.perf.load.Reason;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.option.DurationConverter;
 import io.stele.perf.report.Comparison;
 import io.stele.perf.report.Summary;
+import io.stele.perf.report.Verdict;
 import io.stele.perf.versus.ChurnSuite;
 import io.stele.perf.versus.ConditionsSuite;
 import io.stele.perf.versus.EverydaySuite;
@@ -14,11 +15,13 @@ import io.stele.perf.versus.OperationsSuite;
 import io.stele.perf.versus.ProductionSuite;
 import io.stele.server.config.Version;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +44,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--compare",
             arity = "2",
             paramLabel = "REPORT",
-            description = "Compare two reports (directories or summary.json files).")
+            description = "Compare two reports as the command compare does, but exit with 0 for any verdict.")
     private List<Path> compared;
 
     @Option(names = "--report", paramLabel = "DIR", description = "With --compare: write index.html there as well.")
@@ -63,11 +66,17 @@ public final class BenchCommand implements Callable<Integer> {
     /** The whole command line; errors come out as one line and an exit code. */
     public static CommandLine commandLine(Console console) {
         CommandLine root = new CommandLine(new BenchCommand(console));
-        for (Scenario scenario : Scenario.values()) {
-            CommandLine command = new CommandLine(new LoadCommand(scenario));
-            command.getCommandSpec().name(scenario.label());
-            command.getCommandSpec().usageMessage().description(scenario.description());
-            if (scenario == Scenario.RANGE) {
+        root.addSubcommand(new RunCommand());
+        root.addSubcommand(new SearchCommand());
+        root.addSubcommand(new CompareCommand());
+        root.addSubcommand(new MergeCommand());
+        root.addSubcommand(new ExampleCommand());
+        root.addSubcommand(new CleanCommand());
+        for (Shorthand shorthand : Shorthand.values()) {
+            CommandLine command = new CommandLine(new LoadCommand(shorthand));
+            command.getCommandSpec().name(shorthand.label());
+            command.getCommandSpec().usageMessage().description(shorthand.description());
+            if (shorthand == Shorthand.RANGE) {
                 command.getCommandSpec().aliases("get");
             }
             root.addSubcommand(command);
@@ -97,17 +106,39 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(new JmhCommand());
         root.registerConverter(Duration.class, new DurationConverter());
         root.setUsageHelpWidth(120);
+        root.getHelpSectionMap().remove(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        root.getHelpSectionMap()
+                .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, BenchCommand::commandList);
         root.setOut(console.out());
         root.setErr(console.err());
         root.setParameterExceptionHandler((wrong, arguments) -> {
             console.err().println(name(wrong.getCommandLine()) + ": " + firstLine(wrong.getMessage()));
             return CommandLine.ExitCode.USAGE;
         });
-        root.setExecutionExceptionHandler((failed, command, parsed) -> {
-            console.err().println(name(command) + ": " + complaint(failed));
-            return CommandLine.ExitCode.SOFTWARE;
-        });
+        root.setExecutionExceptionHandler((failed, command, parsed) -> complain(failed, command));
         return root;
+    }
+
+    private static String commandList(CommandLine.Help help) {
+        return section(help, "Measure your cluster", "run search compare merge example clean")
+                + section(help, "Workloads from flags", "put range txn delete mixed list")
+                + section(help, "Special measurements", "watch lease lists kubernetes disk versus labels rejoin")
+                + section(help, "For Stele's developers", "crash differential fencing space jmh");
+    }
+
+    private static String section(CommandLine.Help help, String title, String names) {
+        Map<String, CommandLine.Help> commands = new LinkedHashMap<>(help.subcommands());
+        commands.values()
+                .removeIf(command -> !List.of(names.split(" "))
+                        .contains(command.commandSpec().name()));
+        return "\n" + title + ":\n" + help.commandList(commands);
+    }
+
+    /** Also prints a failure of the clean-up that followed. Returns the exit code. */
+    static int complain(Throwable failed, CommandLine command) {
+        command.getErr().println(name(command) + ": " + complaint(failed));
+        Stream.of(failed.getSuppressed()).forEach(later -> complain(later, command));
+        return CommandLine.ExitCode.SOFTWARE;
     }
 
     private static String name(CommandLine command) {
@@ -119,7 +150,7 @@ public final class BenchCommand implements Callable<Integer> {
         return end < 0 ? message : message.substring(0, end).strip();
     }
 
-    private static String complaint(Exception failed) {
+    private static String complaint(Throwable failed) {
         return failed instanceof IOException
                 ? failed.getClass().getSimpleName() + ": " + failed.getMessage()
                 : Reason.of(failed);
@@ -130,11 +161,13 @@ public final class BenchCommand implements Callable<Integer> {
         if (compared == null) {
             throw new ParameterException(spec.commandLine(), "a command is missing; see --help for the list");
         }
-        Comparison comparison = new Comparison(Summary.read(compared.get(0)), Summary.read(compared.get(1)));
-        console.out().print(comparison.text());
+        Summary before = Summary.read(compared.get(0));
+        Summary after = Summary.read(compared.get(1));
+        Verdict verdict = new Regression(Regression.TOLERANCE_PERCENT_DEFAULT).ofRuns(List.of(before), List.of(after));
+        Comparison comparison = new Comparison(before, after);
+        console.out().print(comparison.text() + "\n" + verdict.text());
         if (report != null) {
-            Files.createDirectories(report);
-            Files.writeString(report.resolve("index.html"), comparison.html());
+            comparison.write(report, verdict);
         }
         return CommandLine.ExitCode.OK;
     }

@@ -1,6 +1,10 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.dev.crash.LeaderKills;
+import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Territory;
+import io.stele.perf.load.Access;
+import io.stele.perf.load.Target;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,11 +12,12 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /** A check of running servers, or of a cluster that it starts and whose leader it may kill. */
-abstract class CheckCommand extends ConsoleCommand {
+abstract class CheckCommand extends GuardedCommand {
     /** The check itself. {@code own} is null unless the command has started the servers. */
     @FunctionalInterface
     interface Check {
-        Findings run(List<String> endpoints, LeaderKills own) throws IOException, InterruptedException;
+        Findings run(AccessOptions.Connection cluster, Target opened, Territory territory, LeaderKills own)
+                throws IOException, InterruptedException;
     }
 
     @Option(
@@ -28,7 +33,7 @@ abstract class CheckCommand extends ConsoleCommand {
             split = ",",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "Members, separated by commas. Default: ${DEFAULT-VALUE}")
+            description = "Members, separated by commas. " + AccessOptions.ENDPOINTS_DEFAULT)
     List<String> endpoints = List.of("127.0.0.1:2379");
 
     @Option(
@@ -44,19 +49,38 @@ abstract class CheckCommand extends ConsoleCommand {
     @Option(names = "--report", paramLabel = "DIR", description = "Write findings.json, index.html and percentiles.")
     private Path report;
 
-    /** Prints the findings, and returns whether they have no violation. */
-    final boolean passes(Check check) throws IOException, InterruptedException {
+    @Override
+    final boolean startsServers() {
+        return members > 0;
+    }
+
+    /** Prints the findings, and returns whether they have no violation. Without access options it uses plaintext. */
+    final boolean passes(AccessOptions access, Claim claim, Check check) throws IOException, InterruptedException {
         require(members == 0 || target.equals("stele"), "--members starts stele, not " + target);
-        Findings findings;
         try (LeaderKills own = members > 0 ? new LeaderKills(members, serverFlags) : null) {
-            findings = check.run(own == null ? endpoints : own.endpoints(), own);
-            if (own != null && own.count() > 0) {
-                print("kills          " + own.count() + ", no write for ms: median " + own.gapMs(0.5) + ", max "
-                        + own.gapMs(1));
+            AccessOptions.Connection cluster = own == null && access != null
+                    ? access.connection()
+                    : new AccessOptions.Connection(
+                            own == null ? endpoints : own.endpoints(),
+                            access == null ? Access.PLAINTEXT : access.toAccess());
+            try (Target opened = console().open(target, cluster);
+                    Territory territory = claim(opened, claim)) {
+                String server = opened.describe();
+                print(server);
+                Findings findings = check.run(cluster, opened, territory, own);
+                findings.option("server", server);
+                return conclude(findings, own);
             }
-            if (own != null && findings.isClean()) {
-                own.onPassed();
-            }
+        }
+    }
+
+    private boolean conclude(Findings findings, LeaderKills own) throws IOException {
+        if (own != null && own.count() > 0) {
+            print("kills          " + own.count() + ", no write for ms: median " + own.gapMs(0.5) + ", max "
+                    + own.gapMs(1));
+        }
+        if (own != null && findings.isClean()) {
+            own.onPassed();
         }
         findings.print(out());
         if (report != null) {

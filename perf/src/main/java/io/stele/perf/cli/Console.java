@@ -1,5 +1,6 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.load.Target;
 import io.stele.perf.load.TargetFactory;
 import java.io.PrintWriter;
 
@@ -12,6 +13,10 @@ import java.io.PrintWriter;
  * @param terminal whether {@code err} is a terminal.
  */
 public record Console(TargetFactory targets, PrintWriter out, PrintWriter err, boolean terminal) {
+    Target open(String protocol, AccessOptions.Connection cluster) {
+        return targets.open(protocol, cluster.endpoints(), cluster.access(), 1, 1);
+    }
+
     ProgressLine progress(String mode) {
         return new ProgressLine(err, mode.equals("always") || (mode.equals("auto") && terminal));
     }

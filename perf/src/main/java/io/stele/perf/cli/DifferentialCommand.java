@@ -3,6 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.dev.differential.DifferentialPlan;
 import io.stele.perf.dev.differential.DifferentialResult;
 import io.stele.perf.dev.differential.DifferentialRun;
+import io.stele.perf.guard.Territory;
 import io.stele.perf.option.Subcommand;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.TextTable;
@@ -43,17 +44,22 @@ final class DifferentialCommand extends Subcommand {
     private boolean auth;
 
     @Option(
+            names = Territory.WHOLE_STORE_FLAG,
+            description = "Let --auth enable authentication on the servers at the endpoints. It stays enabled.")
+    private boolean changesAny;
+
+    @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "An empty Stele server. Default: start one")
+            description = "A Stele server that was never used. Default: start one")
     private String endpoint;
 
     @Option(
             names = "--peer-endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "An empty etcd server. Default: start the etcd on the PATH")
+            description = "An etcd that was never used. Default: start the etcd on the PATH")
     private String peer;
 
     @Override
@@ -62,6 +68,9 @@ final class DifferentialCommand extends Subcommand {
                 requests >= 1 && userPercent >= 0 && userPercent <= PERCENT,
                 "--requests must be positive, --users between 0 and " + PERCENT);
         require((endpoint == null) == (peer == null), "--endpoints and --peer-endpoints go together");
+        require(
+                endpoint == null || !auth || changesAny,
+                "--auth would enable authentication on both servers, which " + Territory.WHOLE_STORE_FLAG + " allows");
         DifferentialPlan plan = new DifferentialPlan(requests, seed, userPercent, auth);
         IntConsumer progress = done -> print("requests " + Figures.count(done) + " of " + Figures.count(requests));
         DifferentialResult result = endpoint == null

@@ -3,6 +3,8 @@ package io.stele.perf.cli;
 import io.stele.perf.dev.fencing.FencingPlan;
 import io.stele.perf.dev.fencing.FencingResult;
 import io.stele.perf.dev.fencing.FencingRun;
+import io.stele.perf.guard.Claim;
+import io.stele.perf.load.Permit;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
@@ -18,10 +20,13 @@ import picocli.CommandLine.Option;
         description = {
             "Checks that fencing tokens reject the writes of a lock holder that was paused.",
             "Pauses holders (SIGSTOP) beyond their TTL, lets other clients take the locks, and resumes the holders.",
-            "Exits with 1 unless all fenced stale writes fail and all unfenced ones succeed. Plaintext only."
+            "Exits with 1 unless all fenced stale writes fail and all unfenced ones succeed. No TLS or context."
         })
 final class FencingCommand extends CheckCommand {
     private static final int SECOND_MS = 1000;
+
+    /** Two locks and five short values. */
+    private static final long BYTES_PER_RUN = 7 * Permit.storedBytes(64, 16);
 
     @Option(names = "--runs", paramLabel = "N", description = "Number of locks to test. Default: ${DEFAULT-VALUE}")
     private int runs = 1000;
@@ -45,12 +50,16 @@ final class FencingCommand extends CheckCommand {
     private boolean isShown;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    int run() throws IOException, InterruptedException {
         require(runs > 0 && batch > 0 && ttl > 0 && pause > 0, "counts and times must be positive");
         require(target.equals("stele"), "fencing supports only --target stele");
         FencingPlan plan = new FencingPlan(runs, batch, ttl, pause * ttl * SECOND_MS);
         Consumer<Integer> progress = done -> print("runs " + Figures.count(done) + " of " + Figures.count(runs));
-        return passes((urls, own) -> report(plan, FencingRun.run(plan, urls, progress))) && isShown ? 0 : 1;
+        Claim claim =
+                Claim.under("stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
+        Check check = (cluster, opened, territory, own) ->
+                report(plan, FencingRun.run(plan, territory.prefix(), cluster.endpoints(), progress));
+        return passes(null, claim, check) && isShown ? 0 : 1;
     }
 
     private Findings report(FencingPlan plan, FencingResult result) {

@@ -1,18 +1,25 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Territory;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.ObjectPlan;
+import io.stele.perf.load.Access;
+import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.TextTable;
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,7 +32,7 @@ import picocli.CommandLine.Option;
             "With --peer-endpoints, the two servers alternate in each phase.",
             "Exits with 1 if the server at --endpoints returned wrong data."
         })
-final class KubernetesCommand extends ConsoleCommand {
+final class KubernetesCommand extends GuardedCommand {
     private static final int WARM_UP_PART = 10;
     private static final double PERCENT_MEDIAN = 50;
     private static final double PERCENT_TAIL = 99;
@@ -34,8 +41,8 @@ final class KubernetesCommand extends ConsoleCommand {
             names = "--endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "The server to measure. Default: ${DEFAULT-VALUE}")
-    private String endpoint = "127.0.0.1:2379";
+            description = "The server to measure. " + AccessOptions.ENDPOINTS_DEFAULT)
+    private String endpoint;
 
     @Option(
             names = "--peer-endpoints",
@@ -84,45 +91,68 @@ final class KubernetesCommand extends ConsoleCommand {
             description = "Key prefix, which must hold no keys. Default: ${DEFAULT-VALUE}")
     private String prefix = "/registry/";
 
+    @Option(
+            names = Territory.WHOLE_STORE_FLAG,
+            description = "Compact as the API server does, which discards the history of every key in the store.")
+    private boolean compacts;
+
     @Mixin
     private AccessOptions access;
 
     @Override
-    public Integer call() throws InterruptedException {
+    int run() throws IOException, InterruptedException {
         require(
                 objects >= WARM_UP_PART && watchers >= 0 && inFlight > 0 && limit > 0 && lists >= 0 && valueSize >= 16,
                 "counts and lengths must be positive");
+        requirePrefix("--prefix", prefix);
+        AccessOptions.Connection cluster = access.connection();
+        endpoint = cluster.endpoints().get(0);
+        Access login = peer == null ? cluster.access() : access.toAccess();
         List<String> servers = peer == null ? List.of(endpoint) : List.of(endpoint, peer);
-        List<ServerMemory> memories = new ArrayList<>();
-        try {
+        Claim measured = KubernetesRun.claim(prefix, objects, valueSize);
+        Claim warmUp = KubernetesRun.claim(Claim.newPrefix(prefix), objects / WARM_UP_PART, valueSize);
+        List<AutoCloseable> opened = new ArrayList<>();
+        Closeable cleanUp = () -> CloseHelper.closeAll(opened);
+        try (cleanUp) {
+            List<ServerMemory> memories = new ArrayList<>();
+            List<ObjectPlan> plans = new ArrayList<>();
+            List<ObjectPlan> warmUps = new ArrayList<>();
             for (String server : servers) {
-                memories.add(ServerMemory.of(server.equals(peer) ? peerPid : pid, server));
+                Target target = closedFirst(
+                        opened, console().open("etcd", new AccessOptions.Connection(List.of(server), login)));
+                print(server + " is " + target.describe());
+                plans.add(plan(closedFirst(opened, claim(target, measured)), objects));
+                warmUps.add(plan(closedFirst(opened, claim(target, warmUp)), objects / WARM_UP_PART));
+                memories.add(closedFirst(opened, ServerMemory.of(server.equals(peer) ? peerPid : pid, server)));
             }
-            for (String server : servers) {
-                KubernetesRun.requireEmpty(server, access.toAccess(), prefix); // rather than after the warm-up
-            }
-            String warmUp = "stele-bench-warm-up/" + System.nanoTime() + "/";
-            run(plan(warmUp, objects / WARM_UP_PART), servers, memories);
-            servers.forEach(server -> KubernetesRun.clear(server, access.toAccess(), warmUp));
+            replay(warmUps, servers, login, memories);
             memories.forEach(ServerMemory::reset);
-            List<KubernetesResult> results = run(plan(prefix, objects), servers, memories);
+            List<KubernetesResult> results = replay(plans, servers, login, memories);
             print(servers, results);
+            if (!compacts) {
+                print("The run did not compact. " + Territory.WHOLE_STORE_FLAG + " allows that on a test cluster.");
+            }
             return results.get(0).differences().isEmpty() ? 0 : 1;
-        } finally {
-            memories.forEach(ServerMemory::close);
         }
     }
 
-    private ObjectPlan plan(String under, int count) {
-        return new ObjectPlan(under, count, valueSize, watchers, inFlight, limit, lists);
+    private static <T extends AutoCloseable> T closedFirst(List<AutoCloseable> opened, T resource) {
+        opened.add(0, resource);
+        return resource;
     }
 
-    private List<KubernetesResult> run(ObjectPlan plan, List<String> servers, List<ServerMemory> memories)
+    private ObjectPlan plan(Territory territory, int count) {
+        return new ObjectPlan(
+                territory.prefix(), count, valueSize, watchers, inFlight, limit, lists, territory.lease(0), compacts);
+    }
+
+    private static List<KubernetesResult> replay(
+            List<ObjectPlan> plans, List<String> servers, Access login, List<ServerMemory> memories)
             throws InterruptedException {
         List<KubernetesRun> runs = new ArrayList<>();
         try {
             for (int i = 0; i < servers.size(); i++) {
-                runs.add(new KubernetesRun(plan, servers.get(i), access.toAccess(), memories.get(i)));
+                runs.add(new KubernetesRun(plans.get(i), servers.get(i), login, memories.get(i)));
             }
             for (KubernetesRun.Phase phase : KubernetesRun.Phase.values()) {
                 for (KubernetesRun run : runs) {
@@ -149,7 +179,7 @@ final class KubernetesCommand extends ConsoleCommand {
             rows.add(row(results, name + " p50 / p99 / max", result -> times(result, name)));
         }
         rows.add(row(results, "resident memory, max", result -> Figures.bytes(result.residentBytes())));
-        rows.add(row(results, "anonymous memory, max", result -> Figures.bytes(result.anonymousBytes())));
+        rows.add(row(results, "held memory, max", result -> Figures.bytes(result.heldBytes())));
         rows.add(row(results, "paged lists expired", result -> Figures.count(result.expiredLists())));
         rows.add(row(results, "differences", result -> Figures.count(result.differenceCount())));
         out().print(TextTable.format(heading, rows));

@@ -1,13 +1,16 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.guard.Claim;
 import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
+import io.stele.perf.load.Permit;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +26,7 @@ import picocli.CommandLine.Option;
         })
 final class LeaseCommand extends CheckCommand {
     private static final int SECOND_MS = 1000;
+    private static final int KEY_LENGTH = 21;
 
     @Option(
             names = "--leases",
@@ -61,25 +65,29 @@ final class LeaseCommand extends CheckCommand {
     private AccessOptions access;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    int run() throws IOException, InterruptedException {
         require(leases > 0 && ttl > 0 && connections > 0 && inFlight > 0, "counts and times must be positive");
         require(kills == 0 || members > 1, "--kills needs --members");
         int electionMs = electionTimeoutMs > 0 ? electionTimeoutMs : target.equals("etcd") ? 1000 : 250;
-        LeasePlan plan = new LeasePlan(
-                leases,
-                ttl,
-                connections,
-                inFlight,
-                (int) duration.toSeconds(),
-                kills,
-                (int) killEvery.toSeconds(),
-                electionMs + SECOND_MS);
-        return passes((urls, own) -> report(plan, LeaseRun.run(plan, target, access.toAccess(), urls, () -> {
-                    own.killLeader();
-                    print("leader killed " + own.count() + " of " + kills);
-                })))
-                ? 0
-                : 1;
+        Claim claim = Claim.under("lease/", "\\d{10}", leases, (double) leases * Permit.storedBytes(KEY_LENGTH, 0));
+        Check check = (cluster, opened, territory, own) -> {
+            LeasePlan plan = new LeasePlan(
+                    territory.prefix(),
+                    territory.lease(0),
+                    leases,
+                    ttl,
+                    connections,
+                    inFlight,
+                    (int) duration.toSeconds(),
+                    kills,
+                    (int) killEvery.toSeconds(),
+                    electionMs + SECOND_MS);
+            return report(plan, LeaseRun.run(plan, target, cluster.access(), cluster.endpoints(), () -> {
+                own.killLeader();
+                print("leader killed " + own.count() + " of " + kills);
+            }));
+        };
+        return passes(access, claim, check) ? 0 : 1;
     }
 
     private Findings report(LeasePlan plan, LeaseResult result) {
@@ -122,6 +130,9 @@ final class LeaseCommand extends CheckCommand {
         findings.latency("renewals", result.renewals());
         findings.latency("ends seen after their time", result.beyond());
         findings.violations(result.violations());
+        if (kills == 0 && result.failedRenewals() > 0) {
+            findings.violations(List.of(Figures.count(result.failedRenewals()) + " renewals failed"));
+        }
         return findings;
     }
 

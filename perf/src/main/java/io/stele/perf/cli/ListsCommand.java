@@ -1,8 +1,12 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Territory;
 import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
+import io.stele.perf.load.Permit;
+import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.report.Figures;
@@ -20,15 +24,16 @@ import picocli.CommandLine.Option;
             "Measures memory and put latency during many concurrent large lists over gRPC.",
             "Exits with 1 if a list failed or differed in length from the first."
         })
-final class ListsCommand extends ConsoleCommand {
+final class ListsCommand extends GuardedCommand {
     private static final long ALONE_MS = 5_000;
+    private static final int KEY_LENGTH = 26;
 
     @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "The server to measure. Default: ${DEFAULT-VALUE}")
-    private String endpoint = "127.0.0.1:2379";
+            description = "The server to measure. " + AccessOptions.ENDPOINTS_DEFAULT)
+    private String endpoint;
 
     @Option(
             names = "--pid",
@@ -59,12 +64,18 @@ final class ListsCommand extends ConsoleCommand {
     private AccessOptions access;
 
     @Override
-    public Integer call() throws InterruptedException {
+    int run() throws InterruptedException {
         require(lists > 0 && keys > 0 && valueSize > 0 && puts > 0, "counts and lengths must be positive");
-        String prefix = "lists/" + keys + "/" + valueSize + "/";
-        ListsPlan plan = new ListsPlan(prefix, keys, valueSize, lists, stream, puts, ALONE_MS);
-        try (ServerMemory memory = ServerMemory.of(pid, endpoint)) {
-            ListsResult result = ListsRun.run(plan, endpoint, access.toAccess(), memory);
+        AccessOptions.Connection cluster = access.connection();
+        endpoint = cluster.endpoints().get(0);
+        double bytes = (double) keys * Permit.storedBytes(KEY_LENGTH, valueSize)
+                + 2.0 * ALONE_MS / 1000 * puts * Permit.storedBytes(KEY_LENGTH, ListsRun.PUT_LENGTH);
+        try (Target target = console().open("etcd", cluster);
+                Territory territory = claim(target, Claim.under("lists/", "(listed|beside)/\\d+", 0, bytes));
+                ServerMemory memory = ServerMemory.of(pid, endpoint)) {
+            print(target.describe());
+            ListsPlan plan = new ListsPlan(territory.prefix(), keys, valueSize, lists, stream, puts, ALONE_MS);
+            ListsResult result = ListsRun.run(plan, endpoint, cluster.access(), memory);
             print(result);
             return result.wrongLists() == 0 ? 0 : 1;
         }
@@ -79,7 +90,7 @@ final class ListsCommand extends ConsoleCommand {
         findings.figure("puts alone", Findings.times(result.putsBefore()));
         findings.figure("puts beside", Findings.times(result.putsBeside()));
         findings.figure("resident", grown(result.residentBefore(), result.residentMax()));
-        findings.figure("anonymous", grown(result.anonymousBefore(), result.anonymousMax()));
+        findings.figure("held", grown(result.heldBefore(), result.heldMax()));
         if (result.wrongLists() > 0) {
             findings.violations(List.of(result.wrongLists() + " lists were wrong: " + result.firstWrong()));
         }

@@ -1,40 +1,58 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.load.Scenario;
+import io.stele.perf.answer.Experiment;
 import io.stele.perf.report.Summary;
-import picocli.CommandLine;
+import io.stele.perf.workload.Workload;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
 
-/** {@code stele-bench put|range|txn|mixed|list}: one run. */
+/** {@code stele-bench put|range|txn|delete|mixed|list}: one run of a workload that flags describe. */
 @Command
-final class LoadCommand extends ConsoleCommand {
+final class LoadCommand extends GuardedCommand {
     @Mixin
-    private final LoadOptions options = new LoadOptions();
+    private LoadOptions options;
+
+    @Mixin
+    private SingleRun single;
+
+    @Mixin
+    private EngineOptions engine;
 
     @Mixin
     private AccessOptions access;
 
-    private final Scenario scenario;
+    private final Shorthand shorthand;
 
-    LoadCommand(Scenario scenario) {
-        this.scenario = scenario;
+    LoadCommand(Shorthand shorthand) {
+        this.shorthand = shorthand;
     }
 
     @Override
-    public Integer call() throws Exception {
+    int run() throws IOException, InterruptedException {
+        Workload workload;
         try {
-            options.access = access.toAccess();
-            options.conclude(scenario);
+            workload = options.workload(shorthand, single.thresholds);
+            engine.check(workload);
+            single.check();
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage());
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        Summary summary = new RunProcedure(console(), scenario, options).run();
-        out().print(ResultText.of(summary));
-        if (options.report != null) {
-            print("  report      " + options.report.resolve("index.html"));
+        try (Experiment experiment =
+                engine.experiment(console(), access.connection(), workload, options.placement(engine, 1))) {
+            experiment.prepare();
+            Summary summary = single.measure(experiment, engine.report, options.reported());
+            print(ResultText.of(summary, engine.report));
+            boolean isComplete =
+                    summary.operations() > 0 && summary.errorCount() + summary.unsent() == 0 && !summary.stopped();
+            if (options.keeps(shorthand, isComplete)) {
+                experiment.keep();
+            }
+            if (workload.thresholds().isEmpty()) {
+                return isComplete ? 0 : 1; // no question was asked, and scripts that only want load rely on this
+            }
+            return summary.verdict().exitCode();
         }
-        return summary.operations() > 0 ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.answer.Progress;
 import io.stele.perf.load.Phase;
-import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.Sample;
 import io.stele.perf.report.Figures;
 import java.io.PrintWriter;
@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /** A terminal line that is rewritten every second. Silent without a terminal. */
-final class ProgressLine implements PhaseListener {
+final class ProgressLine implements Progress {
     private static final String ERASE_LINE = "\r\u001B[K";
 
     private final PrintWriter out;
@@ -22,7 +22,8 @@ final class ProgressLine implements PhaseListener {
         this.live = live;
     }
 
-    void begin(String newName) {
+    @Override
+    public void begin(String newName) {
         name = newName;
         show(name + " …");
     }
@@ -44,7 +45,14 @@ final class ProgressLine implements PhaseListener {
         }
     }
 
-    void end() {
+    @Override
+    public void note(String text) {
+        end();
+        out.println(text);
+    }
+
+    @Override
+    public void end() {
         if (live) {
             out.print(ERASE_LINE);
             out.flush();

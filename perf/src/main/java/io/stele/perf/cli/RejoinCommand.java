@@ -100,7 +100,7 @@ final class RejoinCommand extends ConsoleCommand {
         findings.figure(
                 "memory",
                 "leader " + Figures.bytes(rejoined.leaderBytes()) + ", member " + Figures.bytes(rejoined.memberBytes())
-                        + " (peak anonymous memory)");
+                        + " (peak held memory)");
         findings.figure("members", result.isEqual() ? "all the same" : "DIFFER");
         String failure = failure(result);
         findings.figure("verdict", failure == null ? "PASS" : "FAIL: " + failure);

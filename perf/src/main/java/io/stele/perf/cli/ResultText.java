@@ -4,6 +4,8 @@ import io.stele.perf.report.Figures;
 import io.stele.perf.report.Latency;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.TextTable;
+import io.stele.perf.report.Verdict;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,7 +15,7 @@ final class ResultText {
 
     private ResultText() {}
 
-    static String of(Summary summary) {
+    static String of(Summary summary, Path report) {
         StringBuilder text = new StringBuilder();
         text.append(summary.title()).append(": ").append(summary.load()).append('\n');
         text.append("  throughput  ")
@@ -35,6 +37,7 @@ final class ResultText {
         if (summary.service() != null) {
             rows.add(row("  from send to reply", summary.service()));
         }
+        summary.beside().forEach((lane, latency) -> rows.add(row(lane, latency)));
         if (summary.disk() != null) {
             rows.add(row("bare write + fdatasync", summary.disk()));
         }
@@ -52,14 +55,21 @@ final class ResultText {
                         .append(reason)
                         .append('\n'));
         if (summary.unsent() > 0) {
-            text.append("  ")
-                    .append(Figures.count(summary.unsent()))
-                    .append(" operations were due but never sent: the server fell behind the rate\n");
+            text.append("  ").append(Figures.count(summary.unsent())).append(" operations were due but never sent\n");
         }
         if (summary.empty() > 0) {
-            text.append("  ").append(Figures.count(summary.empty())).append(" replies held no key\n");
+            text.append("  ")
+                    .append(Figures.count(summary.empty()))
+                    .append(" replies held no key, or found a lock taken\n");
         }
-        return text.toString();
+        summary.members().forEach(member -> text.append("  member      " + member + "\n"));
+        return text + ending(summary.verdict(), report);
+    }
+
+    /** The last lines of a command. {@code report} may be null. */
+    static String ending(Verdict verdict, Path report) {
+        return (report == null ? "" : "  report      " + report.resolve("index.html") + "\n")
+                + verdict.text().stripTrailing();
     }
 
     static List<String> row(String name, Latency latency) {

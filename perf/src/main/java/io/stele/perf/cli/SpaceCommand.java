@@ -1,8 +1,12 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.dev.space.SpaceRun;
+import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Territory;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
+import io.stele.perf.load.Permit;
+import io.stele.perf.load.SystemClock;
 import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.report.Figures;
@@ -24,9 +28,9 @@ import picocli.CommandLine.Option;
             "Loads and overwrites keys, deletes nine in ten, compacts, and then applies a light put load.",
             "Exits with 1 if the directory does not shrink to --ratio within --within, or if a put exceeds",
             "--put-max while a plain fsync on the same disk does not.",
-            "Start with an empty node; etcd needs a --quota-backend-bytes of 8 GiB."
+            "Needs a new node or --whole-store; etcd needs a --quota-backend-bytes of 8 GiB."
         })
-final class SpaceCommand extends ConsoleCommand {
+final class SpaceCommand extends GuardedCommand {
     private static final int KEPT_OF = 10;
     private static final int CONNECTIONS_MAX = 8;
     private static final String PREFIX = "space/";
@@ -98,11 +102,16 @@ final class SpaceCommand extends ConsoleCommand {
             description = "Show a progress line. Default: ${DEFAULT-VALUE}")
     private String progress = "auto";
 
+    @Option(
+            names = Territory.WHOLE_STORE_FLAG,
+            description = "Run on a store that has been used, and discard the history of all its keys.")
+    private boolean compactsAny;
+
     @Mixin
     private AccessOptions access;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    int run() throws IOException, InterruptedException {
         check();
         int connections = Math.min(CONNECTIONS_MAX, inFlight);
         KeySpace keys = new KeySpace(PREFIX, 32, keyCount, valueSize, 1);
@@ -112,7 +121,15 @@ final class SpaceCommand extends ConsoleCommand {
         try (Target opened = console().targets().open(target, List.of(endpoint), access.toAccess(), connections, 1)) {
             print("space " + opened.describe() + ": " + Figures.count(keyCount) + " keys of " + keys.keyLength()
                     + " B, values of " + valueSize + " B");
-            try (LoadRunner runner = new LoadRunner(opened, connections)) {
+            if (!compactsAny) {
+                Territory.requireNew(
+                        opened,
+                        "this command compacts the whole store, which " + Territory.WHOLE_STORE_FLAG + " allows");
+            }
+            double bytes = (overwrites > 0 ? 2.0 : 1.0) * keyCount * Permit.storedBytes(keys.keyLength(), valueSize);
+            Claim claim = new Claim(PREFIX, false, KeySpace.shape(keys.keyLength() - PREFIX.length()), 0, bytes);
+            try (Territory territory = claim(opened, claim);
+                    LoadRunner runner = new LoadRunner(opened::connect, connections, new SystemClock(), territory)) {
                 return verdict(new SpaceRun(opened, runner, keys, plan, live, this::print).run());
             }
         } finally {

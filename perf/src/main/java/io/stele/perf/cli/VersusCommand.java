@@ -1,14 +1,18 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.load.Scenario;
+import io.stele.perf.answer.Experiment;
+import io.stele.perf.load.BenchException;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.SuiteReport;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.TextTable;
+import io.stele.perf.target.Targets;
 import io.stele.perf.versus.BenchCluster;
 import io.stele.perf.versus.ComparisonRunner;
 import io.stele.perf.versus.ProductionSuite;
 import io.stele.perf.versus.Side;
+import io.stele.perf.workload.Workload;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +21,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -36,17 +42,17 @@ import picocli.CommandLine.Parameters;
         description = {
             "Compares servers in alternating rounds. Without arguments, runs the command production.",
             "Otherwise it measures the servers at --endpoints, or starts one of these sets:",
-            "  protocols   one node each: Stele's native protocol, Stele over gRPC, and etcd",
+            "  protocols   one node each: Stele's Java client, its buffer API, Stele over gRPC, and etcd",
             "  cluster     three members each of Stele and etcd",
             "  security    three members each: Stele in plaintext, and both with mutual TLS and a password user",
             "  release     one node each of this build and of --release",
-            "Exits with 1 if a request to a server that it started failed."
+            "Exits with 1 if a request failed."
         })
-final class VersusCommand extends ConsoleCommand {
+final class VersusCommand extends GuardedCommand {
     private static final List<String> SETS = List.of("protocols", "cluster", "security", "release");
     private static final int CLUSTER_MEMBERS = 3;
 
-    private record Load(String name, Scenario scenario, int clients) {}
+    private record Load(String name, Shorthand shorthand, int clients) {}
 
     /** {@code cluster} is null for a server that was running already. */
     private record Contender(String name, String protocol, List<String> endpoints, BenchCluster cluster) {}
@@ -97,7 +103,7 @@ final class VersusCommand extends ConsoleCommand {
     @Option(names = "--key-space", paramLabel = "N", description = "Number of distinct keys. Default: ${DEFAULT-VALUE}")
     private long keySpace = 100_000;
 
-    @Option(names = "--connections", paramLabel = "N", description = "Connections of the clients. Default: up to 8")
+    @Option(names = "--connections", paramLabel = "N", description = "Connections of the clients. Default: as for put")
     private int connections;
 
     @Option(names = "--io-threads", paramLabel = "N", description = "Network threads of the client. Default: 1")
@@ -117,9 +123,16 @@ final class VersusCommand extends ConsoleCommand {
 
     private final List<Contender> contenders = new ArrayList<>();
     private SuiteReport results;
+    private final Map<String, Experiment> experiments = new LinkedHashMap<>();
+    private long failedCount;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean startsServers() {
+        return endpoints.isEmpty();
+    }
+
+    @Override
+    int run() throws IOException, InterruptedException {
         if (spec.commandLine().getParseResult().matchedArgs().isEmpty()) {
             return spec.subcommands()
                     .get(ProductionSuite.NAME)
@@ -134,38 +147,47 @@ final class VersusCommand extends ConsoleCommand {
         require(clients > 0, "--clients must be positive");
         List<Load> loads = loads();
         for (Load load : loads) { // reports invalid options before the first run
-            options(load, new Contender("stele", "stele", List.of("127.0.0.1:1"), null), 0);
+            plan(load, "stele");
         }
         if (set != null) {
-            return ComparisonRunner.run(spec.name(), out(), runner -> measureStarted(runner, loads));
+            return ComparisonRunner.run(spec.name(), out(), runner -> {
+                Closeable cleanUp = this::closeExperiments;
+                try (cleanUp) {
+                    measureStarted(runner, loads);
+                }
+            });
         }
         Map<String, List<String>> targets = new LinkedHashMap<>();
         for (String endpoint : endpoints) {
             int equals = endpoint.indexOf('=');
             require(equals > 0, "--endpoints needs TARGET=HOST:PORT, not '" + endpoint + "'");
             targets.computeIfAbsent(endpoint.substring(0, equals), name -> new ArrayList<>())
-                    .add(endpoint.substring(equals + 1));
+                    .add(checked(() -> EndpointConverter.endpoint(endpoint.substring(equals + 1))));
+            plan(loads.get(0), endpoint.substring(0, equals));
         }
         targets.forEach((name, members) -> contenders.add(new Contender(name, name, members, null)));
         results = new SuiteReport(List.copyOf(targets.keySet()));
-        ComparisonRunner.alternate(rounds, loads, (load, round) -> {
-            for (Contender contender : contenders) {
-                measure(load, contender, round);
-            }
-        });
-        finish();
-        return 0;
+        Closeable cleanUp = this::closeExperiments;
+        try (cleanUp) {
+            ComparisonRunner.alternate(rounds, loads, (load, round) -> {
+                for (Contender contender : contenders) {
+                    measure(load, contender, round);
+                }
+            });
+            finish();
+        }
+        return failedCount == 0 ? 0 : 1;
     }
 
     private List<Load> loads() {
-        Load gets = new Load("get-" + clients, Scenario.RANGE, clients);
-        Load puts = new Load("put-" + clients, Scenario.PUT, clients);
+        Load gets = new Load("get-" + clients, Shorthand.RANGE, clients);
+        Load puts = new Load("put-" + clients, Shorthand.PUT, clients);
         List<Load> all = Stream.of(
-                        new Load("put-1", Scenario.PUT, 1),
+                        new Load("put-1", Shorthand.PUT, 1),
                         puts,
                         gets,
-                        new Load("txn-" + clients, Scenario.TXN, clients),
-                        new Load("list-50k", Scenario.LIST, 1))
+                        new Load("txn-" + clients, Shorthand.TXN, clients),
+                        new Load("list-50k", Shorthand.LIST, 1))
                 .distinct()
                 .toList();
         List<String> names = all.stream().map(Load::name).toList();
@@ -191,6 +213,7 @@ final class VersusCommand extends ConsoleCommand {
         if (isSecure) {
             start(runner, "stele-plaintext", stele, members, false);
         } else if (set.equals("protocols")) {
+            contenders.add(new Contender(Targets.BUFFER, Targets.BUFFER, own.endpoints, own.cluster));
             contenders.add(new Contender("stele-grpc", "etcd", own.endpoints, own.cluster));
         }
         if (release != null) {
@@ -212,7 +235,7 @@ final class VersusCommand extends ConsoleCommand {
         List<List<String>> memory = contenders.stream()
                 .map(each -> List.of(each.name, Figures.bytes(each.cluster.memoryBytes())))
                 .toList();
-        out().print("\n" + TextTable.format(List.of("largest member", "peak anonymous memory"), memory));
+        out().print("\n" + TextTable.format(List.of("largest member", "peak held memory"), memory));
     }
 
     private Contender start(ComparisonRunner runner, String name, Side side, int members, boolean isSecure)
@@ -224,7 +247,22 @@ final class VersusCommand extends ConsoleCommand {
     }
 
     private Summary measure(Load load, Contender contender, int round) throws IOException, InterruptedException {
-        Summary summary = new RunProcedure(console(), load.scenario, options(load, contender, round)).run();
+        Plan plan = plan(load, contender.protocol);
+        String name = (isGetsAndPuts() ? load.shorthand.label() : load.name) + "-" + contender.name;
+        Experiment experiment = experiments.get(name);
+        if (experiment == null) {
+            var cluster = new AccessOptions.Connection(
+                    contender.endpoints, contender.cluster == null ? access.toAccess() : contender.cluster.access());
+            experiment = plan.engine.experiment(
+                    console(), cluster, plan.workload, plan.options.placement(plan.engine, rounds));
+            experiments.put(name, experiment);
+            experiment.prepare();
+        } else {
+            experiment.warmUp(set == null ? warmUp : Duration.ofSeconds(1));
+        }
+        Summary summary = plan.single.measure(
+                experiment, report == null ? null : report.resolve(name + "-" + round), plan.options.reported());
+        failedCount += summary.errorCount();
         results.add(load.name, contender.name, summary);
         print("round " + round + "  " + load.name + "  " + contender.name + "  " + Figures.count(summary.throughput())
                 + "/s  p50 " + Figures.time(summary.latency().p50()) + "  p99 "
@@ -234,7 +272,23 @@ final class VersusCommand extends ConsoleCommand {
                         : "  fdatasync p50 " + Figures.time(summary.disk().p50()))
                 + (summary.errorCount() == 0 ? "" : "  errors " + Figures.count(summary.errorCount())) + "  (reports "
                 + summary.server() + ")");
+        if (summary.stopped()) {
+            finish();
+            throw new BenchException(summary.invalid().get(0));
+        }
+        summary.invalid().forEach(reason -> print("INVALID  " + reason));
         return summary;
+    }
+
+    /** Each load keeps its keys through all rounds. */
+    private void closeExperiments() {
+        if (!experiments.isEmpty()) {
+            Experiment first =
+                    experiments.remove(experiments.keySet().iterator().next());
+            try (first) {
+                closeExperiments();
+            }
+        }
     }
 
     private void finish() throws IOException {
@@ -245,30 +299,36 @@ final class VersusCommand extends ConsoleCommand {
         }
     }
 
-    private LoadOptions options(Load load, Contender contender, int round) {
+    private record Plan(LoadOptions options, Workload workload, EngineOptions engine, SingleRun single) {}
+
+    private Plan plan(Load load, String protocol) {
         LoadOptions options = new LoadOptions();
-        options.target = contender.protocol;
-        options.endpoints = contender.endpoints;
+
         options.clients = load.clients;
-        options.keySpace = load.scenario == Scenario.LIST ? 50_000 : keySpace;
-        options.valueSize = load.scenario == Scenario.LIST ? 3 * 1024 : options.valueSize;
+        options.keySpace = load.shorthand == Shorthand.LIST ? 50_000 : keySpace;
+        options.valueSize = load.shorthand == Shorthand.LIST ? 3 * 1024 : options.valueSize;
         options.duration = duration == null ? Duration.ofSeconds(set == null ? 10 : 4) : duration;
-        options.warmUp = warmUp;
-        if (set != null && (round > 1 || warmUp == null)) {
-            options.warmUp = Duration.ofSeconds(round > 1 ? 1 : 18);
-        }
-        options.connections = Math.min(connections, load.clients);
-        options.ioThreads = ioThreads;
-        options.progress = progress;
-        options.diskDir = load.name.equals("put-1") ? diskDir : null;
-        String name = isGetsAndPuts() ? load.scenario.label() : load.name;
-        options.report = report == null ? null : report.resolve(name + "-" + contender.name + "-" + round);
+        options.warmUp = set != null && warmUp == null ? Duration.ofSeconds(18) : warmUp;
+        EngineOptions engine = new EngineOptions();
+        engine.target = protocol;
+        engine.connections = Math.min(connections, load.clients);
+        engine.ioThreads = ioThreads;
+        engine.progress = progress;
+        SingleRun single = new SingleRun();
+        single.diskDir = load.name.equals("put-1") ? diskDir : null;
+        return checked(() -> {
+            Workload workload = options.workload(load.shorthand, List.of());
+            engine.check(workload);
+            single.check();
+            return new Plan(options, workload, engine, single);
+        });
+    }
+
+    private <T> T checked(Supplier<T> parsing) {
         try {
-            options.access = contender.cluster == null ? access.toAccess() : contender.cluster.access();
-            options.conclude(load.scenario);
+            return parsing.get();
         } catch (IllegalArgumentException e) {
-            require(false, e.getMessage());
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        return options;
     }
 }

@@ -1,5 +1,8 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Territory;
+import io.stele.perf.load.Permit;
 import io.stele.perf.load.Session;
 import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
@@ -27,10 +30,11 @@ import picocli.CommandLine.Option;
         name = "watch",
         description = {
             "Measures watch lag and checks that every watcher receives each event once and in order.",
-            "Lag is the time from sending a put to receiving its event. No other client may write during the run.",
-            "Exits with 1 if an event was lost, repeated or out of order."
+            "Lag is the time from sending a put to receiving its event.",
+            "Exits with 1 if a put failed, or an event was lost, repeated or out of order."
         })
 final class WatchCommand extends CheckCommand {
+    private static final int KEY_LENGTH = 21;
 
     @Option(
             names = "--watchers",
@@ -100,22 +104,25 @@ final class WatchCommand extends CheckCommand {
     private AccessOptions access;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    int run() throws IOException, InterruptedException {
         require(
                 connections > 0 && rate > 0 && keys > 0 && watchers + keyWatchers > 0 && valueSize >= 24,
                 "counts and rates must be positive, and --value-size at least 24");
         require(stallConnections == 0 || stall.compareTo(stallEvery) < 0, "--stall must be shorter than --stall-every");
         require(killEvery.isZero() || members > 1, "--kill-every needs --members");
-        return passes((urls, own) -> report(
-                        own == null
-                                ? runOnOthers(plan())
-                                : WatchRun.run(plan(), target, access.toAccess(), own, own::put)))
-                ? 0
-                : 1;
+        double puts =
+                (double) behind + (double) rate * (double) duration.plus(warmUp).toSeconds();
+        Claim claim = Claim.under("watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize));
+        Check check = (cluster, opened, territory, own) -> report(
+                own == null
+                        ? runOnOthers(plan(territory), cluster, opened)
+                        : WatchRun.run(plan(territory), target, cluster.access(), own, own::put));
+        return passes(access, claim, check) ? 0 : 1;
     }
 
-    private WatchPlan plan() {
+    private WatchPlan plan(Territory territory) {
         return new WatchPlan(
+                territory.prefix(),
                 watchers,
                 keyWatchers,
                 connections,
@@ -131,14 +138,15 @@ final class WatchCommand extends CheckCommand {
                 (int) killEvery.toSeconds());
     }
 
-    private WatchResult runOnOthers(WatchPlan plan) throws InterruptedException {
-        List<ServerMemory> memories =
-                endpoints.stream().map(each -> ServerMemory.of(0, each)).toList();
-        try (Target opened = console().targets().open(target, endpoints, access.toAccess(), 1, 1);
-                Session session = opened.connect()) {
-            print(opened.describe());
+    private WatchResult runOnOthers(WatchPlan plan, AccessOptions.Connection cluster, Target opened)
+            throws InterruptedException {
+        List<ServerMemory> memories = cluster.endpoints().stream()
+                .map(each -> ServerMemory.of(0, each))
+                .toList();
+        try (Session session = opened.connect()) {
+
             Putter puts = (key, value, completion) -> session.put(key, value, 0, value.length, completion);
-            return WatchRun.run(plan, target, access.toAccess(), WatchedServers.at(endpoints, memories), puts);
+            return WatchRun.run(plan, target, cluster.access(), WatchedServers.at(cluster.endpoints(), memories), puts);
         } finally {
             memories.forEach(ServerMemory::close);
         }
@@ -198,6 +206,9 @@ final class WatchCommand extends CheckCommand {
             findings.figure("verified", "every watcher's events are the log's, once and in order");
         }
         findings.violations(result.violations());
+        if (result.failedPuts() > 0) {
+            findings.violations(List.of(Figures.count(result.failedPuts()) + " puts failed"));
+        }
         return findings;
     }
 

@@ -6,7 +6,6 @@ import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.CompactionResponse;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
-import io.stele.gateway.etcdserverpb.DeleteRangeResponse;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrantResponse;
@@ -22,10 +21,9 @@ import io.stele.perf.load.Access;
 import io.stele.perf.load.GrpcAnswer;
 import java.util.concurrent.CompletableFuture;
 
-/** The requests that kube-apiserver sends to its store, and one for cleaning up. */
+/** The requests that kube-apiserver sends to its store. */
 final class ApiServer implements AutoCloseable {
     private static final int WINDOW = 8 << 20;
-    private static final ByteString COMPACT_KEY = ByteString.copyFromUtf8("compact_rev_key");
 
     private final ManagedChannel channel;
     private final KVGrpc.KVStub kv;
@@ -113,31 +111,24 @@ final class ApiServer implements AutoCloseable {
                         .build());
     }
 
-    /** kube-apiserver does not send this request. */
-    CompletableFuture<DeleteRangeResponse> deleteAll(ByteString from, ByteString end) {
-        return GrpcAnswer.of(
-                kv::deleteRange,
-                DeleteRangeRequest.newBuilder().setKey(from).setRangeEnd(end).build());
-    }
-
-    CompletableFuture<LeaseGrantResponse> grant(long seconds) {
+    CompletableFuture<LeaseGrantResponse> grant(long id, long seconds) {
         return GrpcAnswer.of(
                 LeaseGrpc.newStub(channel)::leaseGrant,
-                LeaseGrantRequest.newBuilder().setTTL(seconds).build());
+                LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build());
     }
 
     /** API servers use this key to agree on which of them compacts, and to which revision. */
-    CompletableFuture<TxnResponse> claimCompaction(long version, long revision) {
+    CompletableFuture<TxnResponse> claimCompaction(ByteString key, long version, long revision) {
         Compare untouched = Compare.newBuilder()
                 .setTarget(Compare.CompareTarget.VERSION)
                 .setResult(Compare.CompareResult.EQUAL)
-                .setKey(COMPACT_KEY)
+                .setKey(key)
                 .setVersion(version)
                 .build();
         return txn(TxnRequest.newBuilder()
                 .addCompare(untouched)
-                .addSuccess(put(COMPACT_KEY, ByteString.copyFromUtf8(String.valueOf(revision)), 0))
-                .addFailure(get(COMPACT_KEY)));
+                .addSuccess(put(key, ByteString.copyFromUtf8(String.valueOf(revision)), 0))
+                .addFailure(get(key)));
     }
 
     CompletableFuture<CompactionResponse> compact(long revision) {

@@ -15,7 +15,7 @@ public record KubernetesResult(
         Map<String, ConcurrentHistogram> times,
         Map<String, Double> rates,
         long residentBytes,
-        long anonymousBytes,
+        long heldBytes,
         long expiredLists,
         long differenceCount,
         List<String> differences) {}

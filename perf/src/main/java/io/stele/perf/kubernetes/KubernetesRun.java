@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
+import io.stele.perf.guard.Claim;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
+import io.stele.perf.load.Permit;
 import io.stele.perf.load.Reason;
 import io.stele.perf.platform.ServerMemory;
 import java.util.ArrayList;
@@ -46,6 +48,8 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
+    private static final String COMPACT_KEY = "compact_rev_key";
+    private static final int NAME_LENGTH_MAX = 30;
     private static final String BOOKMARK = "bookmark";
     private static final long BOOKMARK_INTERVAL_MS = 100;
     private static final long COMPACT_INTERVAL_MS = 2_000;
@@ -83,27 +87,17 @@ public final class KubernetesRun implements AutoCloseable {
     private long compactVersion;
     private long compactNext;
 
-    /** Refuses a server that has keys under the prefix, because they would be mistaken for the run's. */
-    public static void requireEmpty(String endpoint, Access access, String prefix) {
-        ByteString from = ByteString.copyFromUtf8(prefix);
-        try (ApiServer server = new ApiServer(endpoint, access)) {
-            if (server.count(from, ObjectBytes.end(from)).join().getCount() > 0) {
-                throw new BenchException("keys exist under " + prefix + " at " + endpoint
-                        + ": use another --prefix, or delete them with stelectl --endpoints " + endpoint
-                        + " del --prefix " + prefix);
-            }
-        }
+    /** What a run of so many objects needs of a store. Each object is created and updated once. */
+    public static Claim claim(String prefix, int objects, int valueLength) {
+        return new Claim(
+                prefix,
+                false,
+                "(pods|events)/default/object-\\d{8}|" + COMPACT_KEY,
+                2 * (objects / LEASED_OBJECTS_MAX + 1),
+                2.0 * objects * Permit.storedBytes(prefix.length() + NAME_LENGTH_MAX, valueLength));
     }
 
-    /** Deletes all that is under a prefix. */
-    public static void clear(String endpoint, Access access, String prefix) {
-        ByteString from = ByteString.copyFromUtf8(prefix);
-        try (ApiServer server = new ApiServer(endpoint, access)) {
-            var unused = server.deleteAll(from, ObjectBytes.end(from)).join();
-        }
-    }
-
-    /** The server must have no keys under the plan's prefix: see {@link #requireEmpty}. */
+    /** The server must have no objects under the plan's prefix. */
     public KubernetesRun(ObjectPlan plan, String endpoint, Access access, ServerMemory memory) {
         this.plan = plan;
         this.memory = memory;
@@ -188,7 +182,7 @@ public final class KubernetesRun implements AutoCloseable {
     }
 
     private void write(int object, int generation, String what) throws InterruptedException {
-        permits.acquire();
+        Pacing.acquire(permits, 1);
         throwIfFailed();
         Histogram times = time(what);
         long leaseId = Resource.of(object) == Resource.EVENTS && generation >= 0 ? leaseOf(object) : 0;
@@ -245,7 +239,9 @@ public final class KubernetesRun implements AutoCloseable {
 
     private long leaseOf(int object) {
         if (object / LEASED_OBJECTS_MAX != (object - 10) / LEASED_OBJECTS_MAX || lease == 0) {
-            lease = writer.grant(EVENT_TTL_SECONDS).join().getID();
+            lease = writer.grant(lease == 0 ? plan.firstLease() : lease + 1, EVENT_TTL_SECONDS)
+                    .join()
+                    .getID();
         }
         return lease;
     }
@@ -260,10 +256,14 @@ public final class KubernetesRun implements AutoCloseable {
 
     /** Like the API server's compactor: compacts to the previous call's revision, unless another server was first. */
     private void compact() {
+        if (!plan.compacts()) {
+            return;
+        }
         try {
             long revision = compactNext;
-            TxnResponse claim =
-                    writer.claimCompaction(compactVersion, lastRevision.get()).join();
+            TxnResponse claim = writer.claimCompaction(
+                            ByteString.copyFromUtf8(plan.prefix() + COMPACT_KEY), compactVersion, lastRevision.get())
+                    .join();
             compactNext = claim.getHeader().getRevision();
             if (!claim.getSucceeded()) {
                 compactVersion =
@@ -282,7 +282,7 @@ public final class KubernetesRun implements AutoCloseable {
 
     /** Waits for the writes of a phase, and notes their rate. */
     private void drain(String what, int count, long beginNs) throws InterruptedException {
-        permits.acquire(plan.inFlight());
+        Pacing.acquire(permits, plan.inFlight());
         permits.release(plan.inFlight());
         throwIfFailed();
         rates.put(what, count / ((System.nanoTime() - beginNs) / 1e9));
@@ -298,7 +298,7 @@ public final class KubernetesRun implements AutoCloseable {
         return histograms.computeIfAbsent(what, name -> Pacing.latencies());
     }
 
-    private void awaitWatches() {
+    private void awaitWatches() throws InterruptedException {
         long deadlineNs = System.nanoTime() + QUIET_MAX_NS;
         for (Resource resource : Resource.values()) {
             long newest = newest(resource);
@@ -306,7 +306,7 @@ public final class KubernetesRun implements AutoCloseable {
                 while (watch.resource() == resource
                         && watch.lastRevision() < newest
                         && System.nanoTime() < deadlineNs) {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+                    Thread.sleep(1);
                 }
             }
         }
@@ -330,7 +330,7 @@ public final class KubernetesRun implements AutoCloseable {
                 histograms,
                 rates,
                 memory.residentMax(),
-                memory.anonymousMax(),
+                memory.heldMax(),
                 lists.expiredCount(),
                 differences.count(),
                 differences.list());

@@ -3,6 +3,7 @@ package io.stele.perf.lease;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
@@ -20,6 +21,7 @@ import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.GrpcAnswer;
 import io.stele.perf.load.Reason;
+import io.stele.transport.ApiError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +36,24 @@ import java.util.function.IntConsumer;
 final class EtcdLeaseLink implements LeaseLink {
     private static final long CREATED_MAX_SECONDS = 30;
 
+    private final LeasePlan plan;
     private final ManagedChannel channel;
     private final Map<Long, CompletableFuture<Long>> renewals = new ConcurrentHashMap<>();
-    private final StreamObserver<LeaseKeepAliveRequest> stream;
+    private StreamObserver<LeaseKeepAliveRequest> stream;
 
-    EtcdLeaseLink(List<String> endpoints, Access access, int number) {
+    EtcdLeaseLink(LeasePlan plan, List<String> endpoints, Access access, int number) {
+        this.plan = plan;
         channel = access.channel(endpoints.get(number % endpoints.size()))
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
+        openStream();
+    }
+
+    private synchronized void openStream() {
         stream = LeaseGrpc.newStub(channel).leaseKeepAlive(new Told<>(this::onRenewed, this::onLost));
+        renewals.keySet()
+                .forEach(id -> stream.onNext(
+                        LeaseKeepAliveRequest.newBuilder().setID(id).build()));
     }
 
     /** A stream whose end is a failure. */
@@ -64,7 +75,7 @@ final class EtcdLeaseLink implements LeaseLink {
     @Override
     public CompletableFuture<Long> grant(int number, long ttl) {
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
-                .setID(FIRST_ID + number)
+                .setID(plan.firstId() + number)
                 .setTTL(ttl)
                 .build();
         return GrpcAnswer.of(LeaseGrpc.newStub(channel)::leaseGrant, request).thenApply(LeaseGrantResponse::getTTL);
@@ -73,8 +84,8 @@ final class EtcdLeaseLink implements LeaseLink {
     @Override
     public CompletableFuture<Void> attach(int number) {
         PutRequest request = PutRequest.newBuilder()
-                .setKey(UnsafeByteOperations.unsafeWrap(LeaseLink.key(number)))
-                .setLease(FIRST_ID + number)
+                .setKey(UnsafeByteOperations.unsafeWrap(plan.key(number)))
+                .setLease(plan.firstId() + number)
                 .build();
         return GrpcAnswer.of(KVGrpc.newStub(channel)::put, request).thenApply(put -> null);
     }
@@ -82,10 +93,11 @@ final class EtcdLeaseLink implements LeaseLink {
     @Override
     public CompletableFuture<Long> keepAlive(int number) {
         CompletableFuture<Long> result = new CompletableFuture<>();
-        renewals.put(FIRST_ID + number, result);
-        synchronized (stream) {
-            stream.onNext(
-                    LeaseKeepAliveRequest.newBuilder().setID(FIRST_ID + number).build());
+        renewals.put(plan.firstId() + number, result);
+        synchronized (this) {
+            stream.onNext(LeaseKeepAliveRequest.newBuilder()
+                    .setID(plan.firstId() + number)
+                    .build());
         }
         return result;
     }
@@ -98,13 +110,28 @@ final class EtcdLeaseLink implements LeaseLink {
     }
 
     private void onLost(Throwable thrown) {
+        if (ApiError.needsNewToken(Status.fromThrowable(thrown).getDescription())) {
+            // A stream keeps the token that it began with. A unary call renews the channel's.
+            var unused = term().whenComplete((term, failure) -> {
+                if (failure == null) {
+                    openStream();
+                } else {
+                    fail(failure);
+                }
+            });
+        } else {
+            fail(thrown);
+        }
+    }
+
+    private void fail(Throwable thrown) {
         renewals.values().forEach(renewal -> renewal.completeExceptionally(thrown));
     }
 
     @Override
     public CompletableFuture<Long> term() {
         RangeRequest request = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(PREFIX))
+                .setKey(ByteString.copyFromUtf8(plan.prefix()))
                 .build();
         return GrpcAnswer.of(KVGrpc.newStub(channel)::range, request)
                 .thenApply(range -> range.getHeader().getRaftTerm());
@@ -118,16 +145,16 @@ final class EtcdLeaseLink implements LeaseLink {
                 created.complete(null);
             }
             response.getEventsList()
-                    .forEach(event -> numbers.accept(
-                            LeaseLink.number(event.getKv().getKey().toStringUtf8())));
+                    .forEach(event ->
+                            numbers.accept(plan.number(event.getKv().getKey().toStringUtf8())));
         };
-        byte[] end = PREFIX.getBytes(StandardCharsets.US_ASCII);
+        byte[] end = plan.prefix().getBytes(StandardCharsets.US_ASCII);
         end[end.length - 1]++;
         StreamObserver<WatchRequest> watch =
                 WatchGrpc.newStub(channel).watch(new Told<>(events, created::completeExceptionally));
         watch.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(PREFIX))
+                        .setKey(ByteString.copyFromUtf8(plan.prefix()))
                         .setRangeEnd(ByteString.copyFrom(end))
                         .addFilters(WatchCreateRequest.FilterType.NOPUT))
                 .build());

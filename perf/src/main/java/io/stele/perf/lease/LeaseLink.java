@@ -1,16 +1,10 @@
 package io.stele.perf.lease;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 
 /** One connection for leases. Leases and their keys have the same numbers. */
 interface LeaseLink extends AutoCloseable {
-    String PREFIX = "lease/";
-
-    /** The first lease ID, chosen to avoid those of other clients. */
-    long FIRST_ID = 0x5e1e_0000_0000L;
 
     /** Returns the granted TTL in seconds. */
     CompletableFuture<Long> grant(int number, long ttl);
@@ -29,12 +23,4 @@ interface LeaseLink extends AutoCloseable {
 
     @Override
     void close();
-
-    static byte[] key(int number) {
-        return String.format(Locale.ROOT, "%s%010d", PREFIX, number).getBytes(StandardCharsets.US_ASCII);
-    }
-
-    static int number(String key) {
-        return Integer.parseInt(key.substring(PREFIX.length()));
-    }
 }

@@ -2,7 +2,9 @@ package io.stele.perf.lease;
 
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Histograms;
 import io.stele.perf.load.Pacing;
+import io.stele.perf.load.Phase;
 import io.stele.perf.load.Reason;
 import io.stele.perf.process.ProcessPauses;
 import java.util.ArrayList;
@@ -60,8 +62,8 @@ public final class LeaseRun {
     public static LeaseResult run(LeasePlan plan, String target, Access access, List<String> endpoints, Trouble trouble)
             throws InterruptedException {
         IntFunction<LeaseLink> factory = switch (target) {
-            case "stele" -> number -> new SteleLeaseLink(endpoints, access, number);
-            case "etcd" -> number -> new EtcdLeaseLink(endpoints, access, number);
+            case "stele" -> number -> new SteleLeaseLink(plan, endpoints, access, number);
+            case "etcd" -> number -> new EtcdLeaseLink(plan, endpoints, access, number);
             default -> throw new BenchException("unknown target '" + target + "'");
         };
         LeaseRun run = new LeaseRun(plan, factory, trouble);
@@ -148,7 +150,7 @@ public final class LeaseRun {
     private void grantAll() throws InterruptedException {
         for (int i = 0; i < plan.leases(); i++) {
             int lease = i;
-            permits.acquire();
+            Pacing.acquire(permits, 1);
             long sentNs = System.nanoTime();
             var unused = link(lease)
                     .grant(lease, plan.ttl())
@@ -174,12 +176,12 @@ public final class LeaseRun {
     }
 
     private void drain() throws InterruptedException {
-        permits.acquire(plan.inFlight());
+        Pacing.acquire(permits, plan.inFlight());
         permits.release(plan.inFlight());
     }
 
     private void renew(int lease, long dueNs) throws InterruptedException {
-        permits.acquire();
+        Pacing.acquire(permits, 1);
         if (ledger.isEnded(lease)) {
             permits.release();
             return;
@@ -189,12 +191,13 @@ public final class LeaseRun {
             long nowNs = System.nanoTime();
             if (thrown != null) {
                 failed.incrementAndGet();
+                latency.recordValue(Histograms.clamped(Math.max(Phase.TIMEOUT_NS, nowNs - dueNs)));
                 ledger.onUnknown(lease, nowNs);
             } else if (left <= 0) {
                 ledger.onEnded(lease, nowNs);
             } else {
                 ledger.onRenewed(lease, sentNs, nowNs);
-                latency.recordValue(Math.min(nowNs - dueNs, LATENCY_MAX_NS));
+                latency.recordValue(Histograms.clamped(nowNs - dueNs)); // the last renewal may be early
             }
             permits.release();
         });
@@ -214,6 +217,9 @@ public final class LeaseRun {
             long dueNs = beginNs + round * roundNs + roundNs / plan.leases() * lease;
             for (long nowNs = System.nanoTime(); nowNs < dueNs && !end.isDone(); nowNs = System.nanoTime()) {
                 LockSupport.parkNanos(Math.min(dueNs - nowNs, TimeUnit.MILLISECONDS.toNanos(100)));
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
             }
             renew(lease, dueNs);
         }
@@ -238,11 +244,11 @@ public final class LeaseRun {
         }
     }
 
-    private void awaitEnds() {
+    private void awaitEnds() throws InterruptedException {
         long waitedNs = TimeUnit.SECONDS.toNanos(ttl.get() + END_MAX_SECONDS);
         long deadlineNs = System.nanoTime() + waitedNs + TimeUnit.MILLISECONDS.toNanos(plan.graceMs());
         while (ledger.endedCount() < plan.leases() && System.nanoTime() < deadlineNs) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+            Thread.sleep(5);
         }
     }
 }

@@ -21,9 +21,11 @@ final class SteleLeaseLink implements LeaseLink {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long CREATED_MAX_SECONDS = 30;
 
+    private final LeasePlan plan;
     private final SteleClient client;
 
-    SteleLeaseLink(List<String> endpoints, Access access, int number) {
+    SteleLeaseLink(LeasePlan plan, List<String> endpoints, Access access, int number) {
+        this.plan = plan;
         List<String> turned = new ArrayList<>(endpoints);
         Collections.rotate(turned, -number);
         client = SteleClient.connect(access.context(turned).requestTimeout(TIMEOUT));
@@ -31,26 +33,26 @@ final class SteleLeaseLink implements LeaseLink {
 
     @Override
     public CompletableFuture<Long> grant(int number, long ttl) {
-        return client.lease().grant(FIRST_ID + number, ttl).thenApply(granted -> granted.ttl());
+        return client.lease().grant(plan.firstId() + number, ttl).thenApply(granted -> granted.ttl());
     }
 
     @Override
     public CompletableFuture<Void> attach(int number) {
-        PutOptions attached = PutOptions.DEFAULT.withLease(FIRST_ID + number);
+        PutOptions attached = PutOptions.DEFAULT.withLease(plan.firstId() + number);
         return client.kv()
-                .put(Bytes.of(LeaseLink.key(number)), Bytes.EMPTY, attached)
+                .put(Bytes.of(plan.key(number)), Bytes.EMPTY, attached)
                 .thenAccept(put -> {});
     }
 
     @Override
     public CompletableFuture<Long> keepAlive(int number) {
-        return client.lease().keepAliveOnce(FIRST_ID + number).thenApply(renewed -> renewed.ttl());
+        return client.lease().keepAliveOnce(plan.firstId() + number).thenApply(renewed -> renewed.ttl());
     }
 
     @Override
     public CompletableFuture<Long> term() {
         return client.kv()
-                .get(Bytes.of(PREFIX))
+                .get(Bytes.of(plan.prefix()))
                 .thenApply(result -> result.header().raftTerm());
     }
 
@@ -59,11 +61,11 @@ final class SteleLeaseLink implements LeaseLink {
         WatchOptions deletions = WatchOptions.DEFAULT.withPrefix().withoutPuts();
         try {
             var unused = client.watch(
-                            Bytes.of(PREFIX),
+                            Bytes.of(plan.prefix()),
                             deletions,
                             events -> events.events()
                                     .forEach(event -> numbers.accept(
-                                            LeaseLink.number(event.pair().key().utf8()))))
+                                            plan.number(event.pair().key().utf8()))))
                     .created()
                     .orTimeout(CREATED_MAX_SECONDS, TimeUnit.SECONDS)
                     .join();

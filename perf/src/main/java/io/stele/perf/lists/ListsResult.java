@@ -12,8 +12,8 @@ import org.HdrHistogram.Histogram;
  * @param wrongLists lists that failed or had the wrong length
  * @param residentBefore the server's memory before the lists; 0 if unknown
  * @param residentMax its peak during the lists
- * @param anonymousBefore the same without file-backed pages
- * @param anonymousMax the same without file-backed pages
+ * @param heldBefore the same without file-backed pages
+ * @param heldMax the same without file-backed pages
  */
 public record ListsResult(
         Histogram putsBefore,
@@ -24,5 +24,5 @@ public record ListsResult(
         String firstWrong,
         long residentBefore,
         long residentMax,
-        long anonymousBefore,
-        long anonymousMax) {}
+        long heldBefore,
+        long heldMax) {}

@@ -12,7 +12,6 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
-import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.GrpcAnswer;
@@ -32,10 +31,13 @@ import org.HdrHistogram.Histogram;
 
 /** Measures concurrent large lists, and the latency of puts beside them. */
 public final class ListsRun {
+    public static final int PUT_LENGTH = 256;
+
     private static final int LOAD_IN_FLIGHT = 64;
     private static final int WINDOW = 1 << 20;
 
     private final ListsPlan plan;
+    private final String listed;
     private final String endpoint;
     private final Access access;
     private final ServerMemory memory;
@@ -47,18 +49,19 @@ public final class ListsRun {
 
     private ListsRun(ListsPlan plan, String endpoint, Access access, ServerMemory memory) {
         this.plan = plan;
+        listed = plan.prefix() + "listed/";
         this.endpoint = endpoint;
         this.access = access;
         this.memory = memory;
-        byte[] end = plan.prefix().getBytes(StandardCharsets.UTF_8);
+        byte[] end = listed.getBytes(StandardCharsets.UTF_8);
         end[end.length - 1]++;
         request = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(plan.prefix()))
+                .setKey(ByteString.copyFromUtf8(listed))
                 .setRangeEnd(UnsafeByteOperations.unsafeWrap(end))
                 .build();
     }
 
-    /** Loads missing keys, then measures puts alone and beside the lists. */
+    /** Loads the keys, then measures puts alone and beside the lists. */
     public static ListsResult run(ListsPlan plan, String endpoint, Access access, ServerMemory memory)
             throws InterruptedException {
         ListsRun run = new ListsRun(plan, endpoint, access, memory);
@@ -79,7 +82,7 @@ public final class ListsRun {
         Histogram before = puts(kv, CompletableFuture.runAsync(() -> LockSupport.parkNanos(aloneNs)));
         memory.reset();
         long residentBefore = memory.residentMax();
-        long anonymousBefore = memory.anonymousMax();
+        long heldBefore = memory.heldMax();
         ConcurrentHistogram times = Pacing.latencies();
         List<CompletableFuture<Long>> lists = new ArrayList<>();
         for (int i = 0; i < plan.lists(); i++) {
@@ -113,8 +116,8 @@ public final class ListsRun {
                 firstWrong,
                 residentBefore,
                 memory.residentMax(),
-                anonymousBefore,
-                memory.anonymousMax());
+                heldBefore,
+                memory.heldMax());
     }
 
     private ManagedChannel connect() {
@@ -136,16 +139,12 @@ public final class ListsRun {
     }
 
     private void load(KVGrpc.KVStub kv) throws InterruptedException {
-        RangeResponse count = KVGrpc.newBlockingStub(channels.get(0))
-                .range(request.toBuilder().setCountOnly(true).build());
-        if (count.getCount() == plan.keys()) {
-            return;
-        }
+
         byte[] value = new byte[plan.valueLength()];
         new Random(1).nextBytes(value);
         Pacing.pipeline(
                 LOAD_IN_FLIGHT,
-                i -> i < plan.keys() ? put(kv, plan.prefix() + String.format(Locale.ROOT, "%08d", i), value) : null);
+                i -> i < plan.keys() ? put(kv, listed + String.format(Locale.ROOT, "%08d", i), value) : null);
     }
 
     /** One list on its own gives the expected length. */
@@ -160,8 +159,8 @@ public final class ListsRun {
     }
 
     private Histogram puts(KVGrpc.KVStub kv, CompletableFuture<Void> over) throws InterruptedException {
-        byte[] value = new byte[256];
-        return Pacing.paced(plan.putsPerSecond(), over, i -> put(kv, "beside-lists/" + i % 1_000, value));
+        byte[] value = new byte[PUT_LENGTH];
+        return Pacing.paced(plan.putsPerSecond(), over, i -> put(kv, plan.prefix() + "beside/" + i % 1_000, value));
     }
 
     private static CompletableFuture<?> put(KVGrpc.KVStub kv, String key, byte[] value) {

@@ -1,12 +1,12 @@
 package io.stele.perf.load;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.grpc.stub.MetadataUtils;
 import io.stele.client.ClientContext;
 import io.stele.client.ClientTls;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
@@ -39,29 +39,26 @@ public record Access(
         return new Access(usesTls, caFile, certFile, keyFile, skipsVerification, name, secret);
     }
 
-    /** Settings of a native client. The benchmark's callbacks never block, as with its gRPC client. */
+    /** The Java client's default settings. */
     public ClientContext context(List<String> endpoints) {
-        ClientContext context =
-                new ClientContext().endpoints(String.join(",", endpoints)).directCallbacks(true);
+        ClientContext context = new ClientContext().endpoints(String.join(",", endpoints));
         if (usesTls) {
             ClientTls.allowServerCertificatesWithoutSubject();
             ClientTls tls = caFile == null ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(caFile);
             tls = certFile == null ? tls : tls.withCertificate(certFile, keyFile);
-            tls = tls.withNativeProvider(); // BoringSSL, which the gRPC client also uses
+
             context.tls(skipsVerification ? tls.withInsecureSkipVerify() : tls);
         }
         return user == null ? context : context.credentials(user, password);
     }
 
-    /** A gRPC channel builder. With a user this logs in once; the token is not renewed. */
+    /** A gRPC channel builder. With a user this logs in at once, and again when the token is refused. */
     public NettyChannelBuilder channel(String endpoint) {
         if (user == null) {
             return transport(endpoint);
         }
-        Metadata headers = new Metadata();
-        login(endpoint)
-                .ifPresent(token -> headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token));
-        return transport(endpoint).intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+        return transport(endpoint)
+                .intercept(new TokenRenewal(user, password, login(endpoint).orElse("")));
     }
 
     private Optional<String> login(String endpoint) {
@@ -104,11 +101,13 @@ public record Access(
 
     private NettyChannelBuilder transport(String endpoint) {
         NettyChannelBuilder builder = address(endpoint);
-        if (!usesTls) {
-            return builder.usePlaintext();
-        }
+        return usesTls ? builder.sslContext(tls(GrpcSslContexts.forClient())) : builder.usePlaintext();
+    }
+
+    /** Completes a TLS context with the certificates. */
+    public SslContext tls(SslContextBuilder tls) {
         ClientTls.allowServerCertificatesWithoutSubject();
-        var tls = GrpcSslContexts.forClient();
+
         if (skipsVerification) {
             tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else if (caFile != null) {
@@ -118,7 +117,7 @@ public record Access(
             tls.keyManager(Pem.privateKey(keyFile), Pem.certificates(certFile));
         }
         try {
-            return builder.sslContext(tls.build());
+            return tls.build();
         } catch (SSLException e) {
             throw new BenchException("cannot set up TLS: " + e.getMessage(), e);
         }

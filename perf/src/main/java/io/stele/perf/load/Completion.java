@@ -1,5 +1,8 @@
 package io.stele.perf.load;
 
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
 /** Receives an operation's outcome exactly once, on any thread, possibly before the starting call returns. */
 public interface Completion {
     /**
@@ -13,11 +16,18 @@ public interface Completion {
     /** The operation failed, or its outcome is unknown; the reason is short, and the same for the same cause. */
     void onFailure(String reason);
 
-    /** What the session keeps with this completion from one operation to the next; null at first. */
-    default Object attachment() {
-        return null;
-    }
+    /** A completion that passes on the key count, or the reason. */
+    static Completion of(LongConsumer success, Consumer<String> failure) {
+        return new Completion() {
+            @Override
+            public void onSuccess(long keyCount, long bytes) {
+                success.accept(keyCount);
+            }
 
-    /** Only a completion that is used again needs to keep it. */
-    default void attach(Object attachment) {}
+            @Override
+            public void onFailure(String reason) {
+                failure.accept(reason);
+            }
+        };
+    }
 }

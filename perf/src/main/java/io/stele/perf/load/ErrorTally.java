@@ -6,18 +6,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts failures by reason; the number of reasons kept apart is limited. */
-final class ErrorTally {
+public final class ErrorTally {
     private static final int REASONS_MAX = 32;
     private static final String OTHER = "other reasons";
 
     private final Map<String, LongAdder> byReason = new ConcurrentHashMap<>();
     private final LongAdder all = new LongAdder();
 
-    void add(String reason) {
+    public void add(String reason) {
         add(reason, 1);
     }
 
-    void add(String reason, long count) {
+    public void add(String reason, long count) {
         all.add(count);
         LongAdder adder = byReason.get(reason);
         if (adder == null) {
@@ -30,7 +30,7 @@ final class ErrorTally {
         return all.sum();
     }
 
-    Map<String, Long> reasons() {
+    public Map<String, Long> reasons() {
         Map<String, Long> reasons = new TreeMap<>();
         byReason.forEach((reason, adder) -> reasons.put(reason, adder.sum()));
         return reasons;

@@ -111,7 +111,7 @@ public final class KeySpace {
                 : (int) (valueLengthMin * Math.pow((double) valueLength / valueLengthMin, fraction(mix(random))));
     }
 
-    private static double fraction(long random) {
+    static double fraction(long random) {
         return (double) (random >>> 11) * 0x1.0p-53;
     }
 
@@ -155,8 +155,20 @@ public final class KeySpace {
         return keyCount;
     }
 
+    /** The range begins after the prefix itself, which is the key that marks the run. */
     public byte[] from() {
-        return prefix;
+        return Arrays.copyOf(prefix, prefix.length + 1);
+    }
+
+    /** A regular expression for what follows the prefix in numbered keys and in their locks. */
+    public static String shape(int digits) {
+        return "\\d{" + digits + "}L?";
+    }
+
+    static byte[] lockOf(byte[] key) {
+        byte[] lock = Arrays.copyOf(key, key.length + 1);
+        lock[key.length] = 'L';
+        return lock;
     }
 
     public byte[] to() {

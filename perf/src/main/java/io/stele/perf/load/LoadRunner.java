@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** Connections to one target, and phases of load run over them one after the other. */
 public final class LoadRunner implements AutoCloseable {
@@ -12,10 +13,20 @@ public final class LoadRunner implements AutoCloseable {
 
     private final List<Session> sessions = new ArrayList<>();
 
+    private final Clock clock;
+    private final Permit permit;
+
+    /** For servers that the benchmark has started. */
     public LoadRunner(Target target, int connections) {
+        this(target::connect, connections, new SystemClock(), Permit.UNLIMITED);
+    }
+
+    public LoadRunner(Supplier<Session> connector, int connections, Clock clock, Permit permit) {
+        this.clock = clock;
+        this.permit = permit;
         try {
             for (int i = 0; i < connections; i++) {
-                sessions.add(target.connect());
+                sessions.add(connector.get());
             }
         } catch (RuntimeException e) {
             close();
@@ -23,8 +34,21 @@ public final class LoadRunner implements AutoCloseable {
         }
     }
 
+    /** Runs a phase to its end. Throws if it is interrupted or out of space. */
     public PhaseResult run(Phase phase, PhaseListener listener) throws InterruptedException {
-        return new PhaseRun(phase, sessions, listener).run();
+        PhaseResult result = measure(phase, listener);
+        if (result.invalid().contains(PhaseResult.INTERRUPTED)) {
+            throw new InterruptedException();
+        }
+        if (result.isStopped()) {
+            throw new BenchException(PhaseResult.OUT_OF_SPACE + ": set a rate, a shorter warm-up or smaller values");
+        }
+        return result;
+    }
+
+    /** Runs a phase, and returns what it has measured even if it is stopped. */
+    public PhaseResult measure(Phase phase, PhaseListener listener) {
+        return new PhaseRun(phase, sessions, clock, permit, listener).run();
     }
 
     /** The number of keys that exist already. */
@@ -51,7 +75,7 @@ public final class LoadRunner implements AutoCloseable {
             reply.keyCount(ANSWER_MAX_MS);
             return true;
         } catch (BenchException e) {
-            if (System.nanoTime() < endNs) {
+            if (System.nanoTime() < endNs && !Thread.currentThread().isInterrupted()) {
                 return false;
             }
             throw e;

@@ -13,6 +13,7 @@ import org.HdrHistogram.Histogram;
 /** How load is issued: at set times, or with a bound on the requests in flight. */
 public final class Pacing {
     private static final int PACED_IN_FLIGHT_MAX = 100_000;
+    private static final long REPLY_SECONDS_MAX = 120;
 
     private Pacing() {}
 
@@ -28,12 +29,19 @@ public final class Pacing {
         }
     }
 
+    /** Waits for requests in flight to end, but not for ever. */
+    public static void acquire(Semaphore slots, int count) throws InterruptedException {
+        if (!slots.tryAcquire(count, REPLY_SECONDS_MAX, TimeUnit.SECONDS)) {
+            throw new BenchException("requests had no reply for " + REPLY_SECONDS_MAX + " s");
+        }
+    }
+
     /** Starts numbered puts until {@code put} returns null, and waits for them. Throws if one fails. */
     public static void pipeline(int inFlight, LongFunction<CompletableFuture<?>> put) throws InterruptedException {
         Semaphore slots = new Semaphore(inFlight);
         AtomicReference<Throwable> error = new AtomicReference<>();
         for (long number = 0; error.get() == null; number++) {
-            slots.acquire();
+            acquire(slots, 1);
             CompletableFuture<?> started = put.apply(number);
             if (started == null) {
                 slots.release();
@@ -44,7 +52,7 @@ public final class Pacing {
                 slots.release();
             });
         }
-        slots.acquire(inFlight);
+        acquire(slots, inFlight);
         if (error.get() != null) {
             throw new BenchException("a put failed: " + Reason.of(error.get()), error.get());
         }

@@ -1,6 +1,6 @@
 package io.stele.perf.load;
 
-import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One stretch of load.
@@ -11,11 +11,10 @@ import java.util.List;
  * @param rate operations started per second in an open loop, or 0 for a closed loop.
  * @param sequential keys in ascending order rather than at random.
  * @param serializable reads need not be linearizable.
- * @param readRatio the share of gets in a mixed load.
  * @param listLimit keys per list, or 0 for all.
  */
 public record Phase(
-        Scenario scenario,
+        Mix mix,
         KeySpace keys,
         int slots,
         long total,
@@ -23,12 +22,13 @@ public record Phase(
         long rate,
         boolean sequential,
         boolean serializable,
-        double readRatio,
         long listLimit,
         long seed) {
-
     /** The histogram of time from send to reply, kept next to the corrected one in an open loop. */
     public static final String SERVICE_LANE = "service";
+
+    /** A request that fails counts with at least this latency, which is the Java client's default timeout. */
+    public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     public Phase {
         if (total == 0 && durationNs == 0) {
@@ -40,28 +40,27 @@ public record Phase(
         return rate > 0;
     }
 
-    List<String> lanes() {
-        return scenario.lanes();
+    /** The operations that it starts at most. {@link Long#MAX_VALUE} if that depends only on the server. */
+    public long planned() {
+        long due = openLoop() && durationNs > 0
+                ? (long) Math.ceil((double) durationNs * (double) rate / 1e9)
+                : Long.MAX_VALUE;
+        return total > 0 ? Math.min(total, due) : due;
     }
 
     /** Fills the key space: every key once, in order. */
     public static Phase load(KeySpace keys, int slots, long seed) {
-        return new Phase(Scenario.PUT, keys, slots, keys.keyCount(), 0, 0, true, false, 0, 0, seed);
+        return new Phase(Mix.of(Operation.PUT), keys, slots, keys.keyCount(), 0, 0, true, false, 0, seed);
     }
 
     /** The same load with another duration, as for a warm-up. */
     public Phase lasting(long newDurationNs) {
+        return ending(0, newDurationNs);
+    }
+
+    /** The same load with another end, on other random keys. */
+    public Phase ending(long newTotal, long newDurationNs) {
         return new Phase(
-                scenario,
-                keys,
-                slots,
-                0,
-                newDurationNs,
-                rate,
-                sequential,
-                serializable,
-                readRatio,
-                listLimit,
-                seed + 1);
+                mix, keys, slots, newTotal, newDurationNs, rate, sequential, serializable, listLimit, seed + 1);
     }
 }

@@ -17,4 +17,11 @@ public interface PhaseListener {
      * @param lanes     the second's latencies by lane, with start and end stamps; valid during the call.
      */
     void onSecond(Phase phase, Sample sample, long completed, List<Histogram> lanes);
+
+    default PhaseListener and(PhaseListener other) {
+        return (phase, sample, completed, lanes) -> {
+            onSecond(phase, sample, completed, lanes);
+            other.onSecond(phase, sample, completed, lanes);
+        };
+    }
 }

@@ -1,47 +1,147 @@
 package io.stele.perf.load;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a phase came to.
+ * What a phase came to. The latencies include the operations that failed, got no reply or were never sent.
  *
  * @param startedAtMs when it began, as the wall clock had it.
- * @param seconds     from its beginning to the last reply.
- * @param lanes       latencies by kind of operation; in an open loop counted from when each operation was due.
- * @param service     latencies from send to reply: an open loop's only, else empty.
- * @param timeline    the run by seconds.
- * @param errors      failures by reason.
- * @param keyCount    keys that replies carried or that writes touched.
- * @param byteCount   value bytes that travelled.
- * @param emptyCount  replies without a key where one was expected.
- * @param unsentCount operations that were due but never sent, because all slots stayed busy.
+ * @param seconds for how long load was offered, or until the last reply if that came later.
+ * @param offered the rate of an open loop, else 0.
+ * @param lanes latencies by kind of operation; in an open loop counted from when each operation was due.
+ * @param service latencies from send to successful reply.
+ * @param beside latencies of watch events and keep-alives, which are not operations.
+ * @param timeline the run by seconds.
+ * @param errors failures by reason.
+ * @param invalid the reasons why the figures do not describe the server.
  */
 public record PhaseResult(
         long startedAtMs,
         double seconds,
+        long offered,
         Map<String, Histogram> lanes,
         Histogram service,
+        Map<String, Histogram> beside,
         List<Sample> timeline,
         Map<String, Long> errors,
-        long keyCount,
-        long byteCount,
-        long emptyCount,
-        long unsentCount) {
+        Counts counts,
+        List<String> invalid) {
+    public static final String INTERRUPTED = "the run was interrupted";
+    public static final String OUT_OF_SPACE = "the run stopped early, to keep the store well below its quota";
+
+    private static final double KEPT_UP_SHARE = 0.95;
+
+    /**
+     * The sums of a phase.
+     *
+     * @param operations that succeeded.
+     * @param keys that replies carried or that writes touched.
+     * @param bytes of values that travelled.
+     * @param empty replies without a key, and locks that were taken already.
+     * @param unsent operations that were due but never sent.
+     */
+    public record Counts(long operations, long keys, long bytes, long empty, long unsent) {
+        public Counts plus(Counts other) {
+            return new Counts(
+                    operations + other.operations,
+                    keys + other.keys,
+                    bytes + other.bytes,
+                    empty + other.empty,
+                    unsent + other.unsent);
+        }
+    }
 
     /** Latencies of all kinds of operation together. */
     public Histogram all() {
-        Histogram all = LatencyRecorder.newHistogram();
-        lanes.values().forEach(all::add);
-        return all;
+        return Histograms.sum(lanes.values());
     }
 
     public long errorCount() {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /** Successful operations per second. */
     public double throughput() {
-        return seconds == 0 ? 0 : all().getTotalCount() / seconds;
+        return seconds == 0 ? 0 : (double) counts.operations / seconds;
+    }
+
+    /** Whether an open loop missed its rate. The way of the last reply is not held against it. */
+    public boolean isBehind() {
+        double workingSeconds = seconds - (double) service.getMinValue() / 1e9;
+        return counts.unsent > 0 || (double) counts.operations < KEPT_UP_SHARE * (double) offered * workingSeconds;
+    }
+
+    /** Whether it ended before its time, so that no further phase should follow. */
+    public boolean isStopped() {
+        return invalid.contains(INTERRUPTED) || invalid.contains(OUT_OF_SPACE);
+    }
+
+    public PhaseResult withInvalid(List<String> reasons) {
+        List<String> both =
+                Stream.concat(invalid.stream(), reasons.stream()).distinct().toList();
+        return new PhaseResult(startedAtMs, seconds, offered, lanes, service, beside, timeline, errors, counts, both);
+    }
+
+    /** Adds what was measured beside the operations. */
+    public PhaseResult withBeside(String lane, Histogram latencies, Map<String, Long> failures) {
+        return new PhaseResult(
+                startedAtMs,
+                seconds,
+                offered,
+                lanes,
+                service,
+                joined(beside, Map.of(lane, latencies)),
+                timeline,
+                errorsWith(failures),
+                counts,
+                invalid);
+    }
+
+    /** Adds the operations of another phase. The caller knows whether they ran together or in turn. */
+    public PhaseResult plus(PhaseResult other, double newSeconds, long newOffered, List<Sample> newTimeline) {
+        return new PhaseResult(
+                        Math.min(startedAtMs, other.startedAtMs),
+                        newSeconds,
+                        newOffered,
+                        joined(lanes, other.lanes),
+                        Histograms.sum(List.of(service, other.service)),
+                        joined(beside, other.beside),
+                        newTimeline,
+                        errorsWith(other.errors),
+                        counts.plus(other.counts),
+                        invalid)
+                .withInvalid(other.invalid);
+    }
+
+    /** This phase and a later one, without the time between them. */
+    public PhaseResult then(PhaseResult next) {
+        List<Sample> both = new ArrayList<>(timeline);
+        double endSeconds = both.isEmpty() ? 0 : both.get(both.size() - 1).atSeconds();
+        next.timeline.forEach(each -> both.add(new Sample(
+                endSeconds + each.atSeconds(),
+                each.throughput(),
+                each.p50Ns(),
+                each.p99Ns(),
+                each.maxNs(),
+                each.errors())));
+        return plus(next, seconds + next.seconds, offered, both);
+    }
+
+    private Map<String, Long> errorsWith(Map<String, Long> more) {
+        Map<String, Long> both = new TreeMap<>(errors);
+        more.forEach((reason, count) -> both.merge(reason, count, Long::sum));
+        return both;
+    }
+
+    private static Map<String, Histogram> joined(Map<String, Histogram> first, Map<String, Histogram> second) {
+        Map<String, Histogram> both = new LinkedHashMap<>(first);
+        second.forEach((lane, times) -> both.merge(lane, times, (a, b) -> Histograms.sum(List.of(a, b))));
+        return both;
     }
 }

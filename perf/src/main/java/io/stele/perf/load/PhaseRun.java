@@ -1,243 +1,201 @@
 package io.stele.perf.load;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
- * Runs one phase over open sessions and waits for its last reply.
+ * Runs one phase over open sessions, until every operation has succeeded, failed or been given up. Times count from
+ * the phase's beginning.
  *
- * <p>Closed loop: every slot keeps one operation under way; the caller's thread only counts seconds. Open loop: a pacer
- * thread starts operation n at {@code begin + n / rate}, late where no slot is free, and its latency counts from when
- * it was due: a stall is charged to every operation that it delayed (coordinated omission).
+ * <p>Closed loop: every slot keeps one operation under way. Open loop: the caller's thread starts operation n at {@code
+ * n / rate}, late where no slot is free, and its latency counts from when it was due. A stall is thus charged to every
+ * operation that it delayed.
  */
 final class PhaseRun {
     static final long NO_TICKET = -1;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SAMPLE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long DRAIN_MAX_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long INTERRUPTED_DRAIN_MAX_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A phase without a duration ends after so long without a success. */
     private static final long STALL_MAX_NS = TimeUnit.SECONDS.toNanos(60);
+
     private static final long PARK_MIN_NS = 60_000; // what a short parkNanos takes at least
-    private static final String UNANSWERED = "no reply";
+    private static final int UNSENT_GROUPS_MAX = 10_000;
 
     private final Phase phase;
-    private final PhaseListener listener;
-    private final List<LatencyRecorder> recorders = new ArrayList<>();
+    private final Clock clock;
+    private final Ledger ledger;
+    private final GeneratorWatch generator;
     private final List<Slot> slots = new ArrayList<>();
-    private final ErrorTally errors = new ErrorTally();
     private final AtomicLong tickets = new AtomicLong();
     private final AtomicInteger working = new AtomicInteger();
     private final Queue<Slot> parked = new ConcurrentLinkedQueue<>();
     private final ManyToOneConcurrentArrayQueue<Slot> free;
-    private volatile boolean enough;
+    private final long endNs;
+    private volatile long beginNs;
+    private long expectedNs;
+    private boolean isInterrupted;
+    private volatile boolean isOutOfSpace;
+    private volatile boolean isEnough;
 
-    private final List<Histogram> interval;
-    private final List<Histogram> total;
-    private final List<Sample> timeline = new ArrayList<>();
-    private long intervalBeginNs;
-    private long intervalBeginMs;
-    private long lastProgressNs;
-    private long errorsSeen;
-    private long completed;
-    private long unsent;
-
-    PhaseRun(Phase phase, List<Session> sessions, PhaseListener listener) {
+    PhaseRun(Phase phase, List<Session> sessions, Clock clock, Permit permit, PhaseListener listener) {
         this.phase = phase;
-        this.listener = listener;
-        int laneCount = phase.lanes().size() + (phase.openLoop() ? 1 : 0);
-        interval = LatencyRecorder.newHistograms(laneCount);
-        total = LatencyRecorder.newHistograms(laneCount);
+        this.clock = clock;
+        ledger = new Ledger(phase, listener);
+        endNs = phase.durationNs() == 0 ? Long.MAX_VALUE : phase.durationNs();
         free = new ManyToOneConcurrentArrayQueue<>(Math.max(2, phase.slots()));
-        for (int i = 0; i < sessions.size(); i++) {
-            recorders.add(new LatencyRecorder(laneCount));
-        }
         for (int i = 0; i < phase.slots(); i++) {
-            int at = i % sessions.size();
-            slots.add(new Slot(this, i, sessions.get(at), recorders.get(at)));
+            slots.add(new Slot(this, phase, i, sessions.get(i % sessions.size()), ledger, permit));
         }
+        free.addAll(slots);
+        generator = new GeneratorWatch(clock);
     }
 
-    PhaseResult run() throws InterruptedException {
-        long startedAtMs = System.currentTimeMillis();
-        long beginNs = System.nanoTime();
-        long endNs = phase.durationNs() == 0 ? Long.MAX_VALUE : beginNs + phase.durationNs();
-        intervalBeginMs = startedAtMs;
-        intervalBeginNs = beginNs;
-        lastProgressNs = beginNs;
-        Thread starter = new Thread(() -> startAll(beginNs, endNs), "bench-pacer");
-        starter.setDaemon(true);
-        starter.start();
-        waitForEnd(beginNs, endNs, starter);
-        starter.join(DRAIN_MAX_NS / 1_000_000);
-        closeInterval(beginNs);
-        return result(startedAtMs, beginNs);
-    }
-
-    private void startAll(long beginNs, long endNs) {
-        if (phase.openLoop()) {
-            free.addAll(slots);
-            pace(beginNs, endNs);
-        } else {
-            working.addAndGet(slots.size());
-            slots.forEach(Slot::drive);
+    /** An interrupt ends the phase early. The result says so, and the thread's flag is cleared. */
+    PhaseResult run() {
+        ledger.begin(clock.epochMs());
+        beginNs = clock.nanoTime();
+        Clock.Repetition seconds = clock.every(SECOND_NS, () -> ledger.closeInterval(nowNs()));
+        long lengthNs;
+        long unsent;
+        try (seconds) {
+            beginNs = clock.nanoTime(); // starting the timer is no part of the first operation
+            lengthNs = phase.openLoop() ? offerOpen() : offerClosed();
+            isEnough = true;
+            generator.onOffered(nowNs());
+            drain();
+            unsent = phase.openLoop() ? chargeUnsent(lengthNs) : 0;
         }
+        ledger.closeInterval(nowNs());
+        PhaseResult.Counts counts = new PhaseResult.Counts(0, 0, 0, 0, unsent);
+        for (Slot slot : slots) {
+            counts = counts.plus(slot.counts());
+            lengthNs = Math.max(lengthNs, slot.lastSuccessNs());
+        }
+        PhaseResult result = ledger.result(lengthNs, counts);
+        return result.withInvalid(isInterrupted ? List.of(PhaseResult.INTERRUPTED) : List.of())
+                .withInvalid(isOutOfSpace ? List.of(PhaseResult.OUT_OF_SPACE) : List.of())
+                .withInvalid(generator.reasons(phase, result));
     }
 
-    private void pace(long beginNs, long endNs) {
-        double gapNs = 1e9 / phase.rate();
-        long lastCallNs = endNs == Long.MAX_VALUE ? Long.MAX_VALUE : endNs + DRAIN_MAX_NS / 3;
-        for (long n = 0; phase.total() == 0 || n < phase.total(); n++) {
-            long dueNs = beginNs + (long) (n * gapNs);
-            if (dueNs >= endNs) {
-                return;
-            }
-            Pacing.waitUntil(dueNs);
-            Slot slot = free.poll();
-            while (slot == null && System.nanoTime() < lastCallNs && !enough) {
-                LockSupport.parkNanos(PARK_MIN_NS);
-                slot = free.poll();
-            }
-            if (slot == null) {
-                unsent = dueBy(endNs, beginNs, gapNs) - n;
-                return;
-            }
+    /** Returns for how long load was offered. */
+    private long offerClosed() {
+        for (int i = 0; i < slots.size() && goesOn(); i++) {
             working.incrementAndGet();
-            slot.startDue(n, dueNs);
+            slots.get(i).drive();
         }
+        while (goesOn() && nowNs() < endNs) {
+            if (working.get() == 0) {
+                return slots.stream().mapToLong(Slot::lastEndNs).max().orElseThrow();
+            }
+            sleepUntil(Math.min(endNs, nowNs() + TICK_NS));
+            resumeParked();
+        }
+        return Math.min(nowNs(), endNs);
     }
 
-    private long dueBy(long endNs, long beginNs, double gapNs) {
-        long due = endNs == Long.MAX_VALUE ? Long.MAX_VALUE : (long) Math.ceil((endNs - beginNs) / gapNs);
-        return phase.total() == 0 ? due : Math.min(due, phase.total());
+    /** Returns the time up to which operations were due. Those that are late may be sent for one more timeout. */
+    private long offerOpen() {
+        long planned = phase.planned();
+        boolean isBacklogged = false;
+        while (tickets.get() < planned) {
+            long dueNs = dueNs(tickets.get());
+            if (!goesOn() || nowNs() - Phase.TIMEOUT_NS > endNs) {
+                return isBacklogged || !(isInterrupted || isOutOfSpace) ? Math.min(nowNs(), dueNs(planned)) : dueNs;
+            }
+            if (nowNs() < dueNs) {
+                isBacklogged = false;
+                sleepUntil(Math.min(dueNs, nowNs() + TICK_NS));
+            } else if (free.peek() == null) {
+                isBacklogged = true;
+                sleepUntil(nowNs() + PARK_MIN_NS);
+            } else {
+                generator.onSent(isBacklogged ? 0 : nowNs() - dueNs);
+                working.incrementAndGet();
+                free.remove().startDue(tickets.getAndIncrement(), dueNs);
+            }
+        }
+        return dueNs(planned);
     }
 
-    private void waitForEnd(long beginNs, long endNs, Thread starter) throws InterruptedException {
-        long drainedByNs = Long.MAX_VALUE;
-        while (starter.isAlive() || working.get() > 0) {
-            LockSupport.parkNanos(TICK_NS);
-            if (Thread.interrupted()) {
-                enough = true;
-                throw new InterruptedException();
-            }
-            long nowNs = System.nanoTime();
-            if (nowNs - intervalBeginNs >= SECOND_NS) {
-                closeInterval(beginNs);
-            }
-            if (!phase.openLoop() && nowNs >= endNs) {
-                enough = true;
+    private long dueNs(long ticket) {
+        return (long) (ticket * 1e9 / phase.rate());
+    }
+
+    private boolean goesOn() {
+        look();
+        boolean isStalled = phase.durationNs() == 0 && expectedNs - ledger.lastSuccessNs() > STALL_MAX_NS;
+        return !isInterrupted && !isOutOfSpace && !isStalled;
+    }
+
+    /** Notices an interrupt, and a pause since the last look. */
+    private void look() {
+        long nowNs = nowNs();
+        generator.onAwake(nowNs - expectedNs);
+        expectedNs = nowNs;
+        isInterrupted |= Thread.interrupted();
+    }
+
+    private void sleepUntil(long timeNs) {
+        expectedNs += Math.max(0, timeNs - nowNs());
+        clock.parkUntil(beginNs + timeNs);
+    }
+
+    private void drain() {
+        long sinceNs = nowNs();
+        for (look(); working.get() > 0; look()) {
+            if (nowNs() - sinceNs >= (isInterrupted ? INTERRUPTED_DRAIN_MAX_NS : DRAIN_MAX_NS)) {
+                slots.forEach(Slot::abandon);
             }
             resumeParked();
-            boolean paced = phase.openLoop() && !starter.isAlive();
-            if (drainedByNs == Long.MAX_VALUE && (enough || paced)) {
-                drainedByNs = nowNs + DRAIN_MAX_NS;
-            }
-            if (nowNs >= drainedByNs || nowNs - lastProgressNs >= STALL_MAX_NS) {
-                errors.add(UNANSWERED, working.get());
-                enough = true;
-                return;
-            }
+            sleepUntil(nowNs() + TICK_NS);
         }
+    }
+
+    /** Records the operations that were due before that time and never sent, and returns their number. */
+    private long chargeUnsent(long lengthNs) {
+        long due = Math.min(phase.planned(), Math.round(lengthNs / 1e9 * phase.rate()));
+        long unsent = Math.max(0, due - tickets.get());
+        long group = unsent / UNSENT_GROUPS_MAX + 1;
+        for (long ticket = tickets.get(); ticket < due; ticket += group) {
+            ledger.onLost(
+                    phase.mix().pick(KeySpace.mix(ticket)), nowNs() - dueNs(ticket), Math.min(group, due - ticket));
+        }
+        return unsent;
     }
 
     /** A slot that failed goes on at the next tick: an unreachable server is asked 50 times a second, not a million. */
     private void resumeParked() {
         for (int i = parked.size(); i > 0; i--) {
-            Slot slot = parked.poll();
-            if (slot != null) {
-                slot.drive();
-            }
+            parked.remove().drive();
         }
     }
 
-    private void closeInterval(long beginNs) {
-        long nowNs = System.nanoTime();
-        long nowMs = System.currentTimeMillis();
-        interval.forEach(Histogram::reset);
-        recorders.forEach(recorder -> recorder.drainTo(interval));
-        Histogram all = LatencyRecorder.newHistogram();
-        for (int i = 0; i < interval.size(); i++) {
-            total.get(i).add(interval.get(i));
-            interval.get(i).setStartTimeStamp(intervalBeginMs);
-            interval.get(i).setEndTimeStamp(nowMs);
-            if (i < phase.lanes().size()) {
-                all.add(interval.get(i));
-            }
-        }
-        completed += all.getTotalCount();
-        long errorsNow = errors.count();
-        if (all.getTotalCount() > 0 || errorsNow > errorsSeen) {
-            lastProgressNs = nowNs;
-        }
-        Sample sample = new Sample(
-                (nowNs - beginNs) / 1e9,
-                all.getTotalCount() * 1e9 / Math.max(1, nowNs - intervalBeginNs),
-                all.getValueAtPercentile(50),
-                all.getValueAtPercentile(99),
-                all.getMaxValue(),
-                errorsNow - errorsSeen);
-        if (nowNs - intervalBeginNs >= SAMPLE_MIN_NS || timeline.isEmpty()) {
-            timeline.add(sample); // a last moment shorter than that would be drawn as a jump
-        }
-        errorsSeen = errorsNow;
-        intervalBeginNs = nowNs;
-        intervalBeginMs = nowMs;
-        listener.onSecond(phase, sample, completed, interval);
+    long nowNs() {
+        return clock.nanoTime() - beginNs;
     }
 
-    private PhaseResult result(long startedAtMs, long beginNs) {
-        long lastReplyNs = beginNs;
-        long keyCount = 0;
-        long byteCount = 0;
-        long emptyCount = 0;
-        for (Slot slot : slots) {
-            lastReplyNs = Math.max(lastReplyNs, slot.lastReplyNs());
-            keyCount += slot.keyCount();
-            byteCount += slot.byteCount();
-            emptyCount += slot.emptyCount();
-        }
-        Map<String, Histogram> byLane = new LinkedHashMap<>();
-        for (int i = 0; i < phase.lanes().size(); i++) {
-            byLane.put(phase.lanes().get(i), total.get(i));
-        }
-        return new PhaseResult(
-                startedAtMs,
-                (lastReplyNs - beginNs) / 1e9,
-                byLane,
-                phase.openLoop() ? total.get(total.size() - 1) : LatencyRecorder.newHistogram(),
-                List.copyOf(timeline),
-                errors.reasons(),
-                keyCount,
-                byteCount,
-                emptyCount,
-                unsent);
-    }
-
-    Phase phase() {
-        return phase;
-    }
-
-    ErrorTally errors() {
-        return errors;
-    }
-
-    /** The number of the next operation, or {@link #NO_TICKET} where the phase has enough. */
+    /** The number of a closed loop's next operation, or {@link #NO_TICKET} where the phase has enough. */
     long claim() {
-        if (enough) {
+        if (isEnough) {
             return NO_TICKET;
         }
         long ticket = tickets.getAndIncrement();
         return phase.total() == 0 || ticket < phase.total() ? ticket : NO_TICKET;
+    }
+
+    void onOutOfSpace() {
+        isOutOfSpace = true;
+        isEnough = true;
     }
 
     /** A closed-loop slot has finished. */

@@ -20,6 +20,9 @@ public final class Reason {
         if (first instanceof StatusRuntimeException refused) {
             return of(refused.getStatus());
         }
+        if (first instanceof InterruptedException) {
+            return "interrupted";
+        }
         if (first instanceof TimeoutException) {
             return "no reply in time";
         }

@@ -1,5 +1,9 @@
 package io.stele.perf.load;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
 /**
  * One connection to a store under load. Operations are started from any thread and end in a {@link Completion}; many
  * may be under way. Keys and values stay untouched by the caller until then, so a session need not copy them.
@@ -19,6 +23,18 @@ public interface Session extends AutoCloseable {
 
     /** How many keys are in {@code [from, to)}: the completion's key count. */
     void count(byte[] from, byte[] to, Completion completion);
+
+    /** Puts the key with a lease and no value, unless it exists. The key count is then 0. */
+    void create(byte[] key, long lease, Completion completion);
+
+    /** The key count is 0 if the lease has expired. */
+    void keepAlive(long lease, Completion completion);
+
+    /**
+     * Watches {@code [from, to)}, or one key if {@code to} is empty, and passes on the first eight bytes of each value
+     * that has them. The future completes when the watch exists. One thread adds a session's watches.
+     */
+    CompletableFuture<?> watch(byte[] from, byte[] to, LongConsumer stamps, Consumer<String> onLost);
 
     @Override
     void close();

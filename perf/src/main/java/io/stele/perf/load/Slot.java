@@ -1,52 +1,49 @@
 package io.stele.perf.load;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs one operation at a time. In a closed loop, the thread that completes an operation starts the next, so no thread
  * is woken. In an open loop, the pacer starts it and gets the slot back when it completes.
  *
- * <p>A completion may arrive before the starting call returns, on any thread. The state decides which thread continues:
- * the starting one if the response came first, otherwise the completing one. This also prevents recursion on a target
- * that responds within the call.
+ * <p>A completion may arrive before the starting call returns, on any thread. The later of the two continues, which
+ * also prevents recursion on a target that responds within the call.
  */
 final class Slot implements Completion {
-    private static final int IDLE = 0;
-    private static final int STARTING = 1;
-    private static final int UNDER_WAY = 2;
-    private static final int ANSWERED = 3;
-
     /** After so many responses within the call, a slot yields to the others. Only fake stores get there. */
     private static final int INLINE_REPLIES_MAX = 256;
-
-    private static final int READ_LANE = 0;
-    private static final int MIXED_WRITE_LANE = 1;
 
     private final PhaseRun run;
     private final Phase phase;
     private final Session session;
-    private final LatencyRecorder recorder;
+    private final Ledger ledger;
+    private final Permit permit;
     private final byte[] key;
-    private final AtomicInteger state = new AtomicInteger(IDLE);
+    private final AtomicInteger arrivals = new AtomicInteger();
+    private final AtomicBoolean isUnanswered = new AtomicBoolean();
+    private volatile boolean isAbandoned;
     private long random;
-
     private int lane;
     private long dueNs;
     private long sentNs;
-    private boolean failed;
-    private Object attachment;
+    private long reservedBytes;
+    private boolean hasFailed;
 
     // Read when the phase is over.
-    private long lastReplyNs = Long.MIN_VALUE;
+    private long lastSuccessNs;
+    private long lastEndNs;
+    private long successCount;
     private long keyCount;
     private long byteCount;
     private long emptyCount;
 
-    Slot(PhaseRun run, int number, Session session, LatencyRecorder recorder) {
+    Slot(PhaseRun run, Phase phase, int number, Session session, Ledger ledger, Permit permit) {
         this.run = run;
-        this.phase = run.phase();
+        this.phase = phase;
         this.session = session;
-        this.recorder = recorder;
+        this.ledger = ledger;
+        this.permit = permit;
         this.key = phase.keys().newKey();
         // Not a multiple of nextRandom()'s step, or consecutive seeds would give the same sequence, shifted.
         this.random = phase.seed() * 0xD1342543DE82EF95L + number;
@@ -56,12 +53,10 @@ final class Slot implements Completion {
     void drive() {
         int inlineReplies = 0;
         for (long ticket = run.claim(); ticket != PhaseRun.NO_TICKET; ticket = run.claim()) {
-            start(ticket, System.nanoTime());
-            if (state.compareAndSet(STARTING, UNDER_WAY)) {
+            if (start(ticket, run.nowNs())) {
                 return;
             }
-            state.set(IDLE);
-            if (failed || ++inlineReplies > INLINE_REPLIES_MAX) {
+            if (hasFailed || ++inlineReplies > INLINE_REPLIES_MAX) {
                 run.park(this);
                 return;
             }
@@ -71,49 +66,61 @@ final class Slot implements Completion {
 
     /** Open loop: one operation, due at a time that may have passed. */
     void startDue(long ticket, long whenNs) {
-        start(ticket, whenNs);
-        if (!state.compareAndSet(STARTING, UNDER_WAY)) {
-            state.set(IDLE);
+        if (!start(ticket, whenNs)) {
             run.release(this);
         }
     }
 
-    private void start(long ticket, long whenNs) {
-        dueNs = whenNs;
-        failed = false;
-        if (!state.compareAndSet(IDLE, STARTING)) {
-            throw new IllegalStateException("an operation is under way");
-        }
-        sentNs = phase.openLoop() ? System.nanoTime() : whenNs;
-        try {
-            send(ticket);
-        } catch (RuntimeException e) {
-            onFailure(e.toString());
-        }
-    }
-
-    private void send(long ticket) {
+    /** Returns whether the operation is still under way. */
+    private boolean start(long ticket, long whenNs) {
         KeySpace keys = phase.keys();
+        lane = phase.mix().pick(nextRandom());
+        Operation operation = phase.mix().operations().get(lane);
         long drawn = nextRandom();
         keys.number(key, phase.sequential() ? ticket % keys.keyCount() : keys.pick(drawn));
-        int valueOffset = keys.valueOffset(drawn >>> 20);
         int valueLength = keys.pickValueLength(drawn);
-        lane = READ_LANE;
-        switch (phase.scenario()) {
+        reservedBytes = operation.storedBytes(key.length, valueLength);
+        if (reservedBytes > 0 && !permit.tryWrite(reservedBytes)) {
+            run.onOutOfSpace();
+            return false;
+        }
+        dueNs = whenNs;
+        sentNs = phase.openLoop() ? run.nowNs() : whenNs;
+        hasFailed = false;
+        arrivals.lazySet(0);
+        isUnanswered.lazySet(true);
+        try {
+            send(operation, keys, keys.valueOffset(drawn >>> 20), valueLength);
+        } catch (RuntimeException e) {
+            onFailure(Reason.of(e));
+        }
+        return arrivals.incrementAndGet() == 1;
+    }
+
+    private void send(Operation operation, KeySpace keys, int valueOffset, int valueLength) {
+        switch (operation) {
+            case GET -> session.get(key, phase.serializable(), this);
             case PUT -> session.put(key, keys.values(), valueOffset, valueLength, this);
-            case RANGE -> session.get(key, phase.serializable(), this);
             case TXN -> session.txn(key, keys.values(), valueOffset, valueLength, this);
             case DELETE -> session.delete(key, this);
             case LIST -> session.list(keys.from(), keys.to(), phase.listLimit(), phase.serializable(), this);
-            case MIXED -> {
-                if ((drawn >>> 11) * 0x1.0p-53 < phase.readRatio()) {
-                    session.get(key, phase.serializable(), this);
-                } else {
-                    lane = MIXED_WRITE_LANE;
-                    session.put(key, keys.values(), valueOffset, valueLength, this);
-                }
-            }
+            case LOCK -> lock(KeySpace.lockOf(key));
         }
+    }
+
+    private void lock(byte[] lock) {
+        session.create(
+                lock,
+                permit.lease(nextRandom()),
+                Completion.of(
+                        created -> {
+                            if (created == 0) {
+                                onSuccess(0, 0);
+                            } else {
+                                session.delete(lock, this);
+                            }
+                        },
+                        this::onFailure));
     }
 
     /** SplitMix64. */
@@ -124,66 +131,70 @@ final class Slot implements Completion {
 
     @Override
     public void onSuccess(long replyKeyCount, long bytes) {
-        long nowNs = System.nanoTime();
-        recorder.record(lane, nowNs - dueNs);
-        if (phase.openLoop()) {
-            recorder.record(phase.lanes().size(), nowNs - sentNs);
+        if (end()) {
+            ledger.onSuccess(lane, lastEndNs - dueNs, lastEndNs - sentNs);
+            lastSuccessNs = lastEndNs;
+            successCount++;
+            keyCount += replyKeyCount;
+            byteCount += bytes;
+            emptyCount += replyKeyCount == 0 ? 1 : 0;
+            goOn();
         }
-        lastReplyNs = nowNs;
-        keyCount += replyKeyCount;
-        byteCount += bytes;
-        if (replyKeyCount == 0) {
-            emptyCount++;
-        }
-        answered();
     }
 
     @Override
     public void onFailure(String reason) {
-        lastReplyNs = System.nanoTime();
-        failed = true;
-        run.errors().add(reason);
-        answered();
+        if (end()) {
+            hasFailed = true;
+            ledger.onLost(lane, lastEndNs - dueNs, 1);
+            ledger.errors().add(reason);
+            goOn();
+        }
     }
 
-    private void answered() {
-        if (state.compareAndSet(STARTING, ANSWERED)) {
+    /** Gives up the operation under way, if there is one. A later reply is ignored. */
+    void abandon() {
+        isAbandoned = true;
+        onFailure("no reply");
+    }
+
+    /** Returns false if the operation has ended before. */
+    private boolean end() {
+        if (!isUnanswered.compareAndSet(true, false)) {
+            if (!isAbandoned) {
+                ledger.errors().add("completed more than once");
+            }
+            return false;
+        }
+        lastEndNs = run.nowNs();
+        if (reservedBytes > 0) {
+            permit.onWritten(reservedBytes);
+        }
+        return true;
+    }
+
+    private void goOn() {
+        if (arrivals.incrementAndGet() == 1) {
             return; // the starting thread continues
         }
-        if (!state.compareAndSet(UNDER_WAY, IDLE)) {
-            run.errors().add("completed more than once");
-        } else if (phase.openLoop()) {
+        if (phase.openLoop()) {
             run.release(this);
-        } else if (failed) {
+        } else if (hasFailed) {
             run.park(this);
         } else {
             drive();
         }
     }
 
-    @Override
-    public Object attachment() {
-        return attachment;
+    long lastSuccessNs() {
+        return lastSuccessNs;
     }
 
-    @Override
-    public void attach(Object newAttachment) {
-        attachment = newAttachment;
+    long lastEndNs() {
+        return lastEndNs;
     }
 
-    long lastReplyNs() {
-        return lastReplyNs;
-    }
-
-    long keyCount() {
-        return keyCount;
-    }
-
-    long byteCount() {
-        return byteCount;
-    }
-
-    long emptyCount() {
-        return emptyCount;
+    PhaseResult.Counts counts() {
+        return new PhaseResult.Counts(successCount, keyCount, byteCount, emptyCount, 0);
     }
 }

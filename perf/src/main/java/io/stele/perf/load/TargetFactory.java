@@ -10,7 +10,7 @@ public interface TargetFactory {
      *
      * @param name        what {@code --target} says.
      * @param endpoints   host and port of each member.
-     * @param connections how many sessions will be opened.
+     * @param connections how many connections carry the load; 0 for the client's default.
      * @param ioThreads   how many threads the target's client reads and writes with.
      */
     Target open(String name, List<String> endpoints, Access access, int connections, int ioThreads);

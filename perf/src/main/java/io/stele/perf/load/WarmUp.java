@@ -2,6 +2,7 @@ package io.stele.perf.load;
 
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -12,6 +13,7 @@ import java.util.function.LongSupplier;
 public final class WarmUp {
     static final int STEPS_MIN = 3;
     static final int STEPS_MAX = 20;
+    public static final Duration LENGTH_MAX = Duration.ofSeconds(STEPS_MAX);
     /** The share of a step that all compiler threads may still use, since compilation never ends completely. */
     private static final long COMPILING_PART = 10;
 
@@ -39,15 +41,17 @@ public final class WarmUp {
                 : 0;
     }
 
-    /** Runs within fixed bounds. An unreachable target is left for the measurement to report. */
+    /** Keeps within the phase's total, if any. An unreachable target is left for the measurement to report. */
     public void run(Phase phase) throws InterruptedException {
+        long left = phase.total();
         long beforeMs = compiledMs.getAsLong();
         for (int step = 1; step <= STEPS_MAX; step++) {
-            PhaseResult result = runner.run(phase.lasting(TimeUnit.MILLISECONDS.toNanos(stepMs)), listener);
+            PhaseResult result = runner.run(phase.ending(left, TimeUnit.MILLISECONDS.toNanos(stepMs)), listener);
             long nowMs = compiledMs.getAsLong();
             boolean isCompiled = nowMs - beforeMs <= stepMs / COMPILING_PART;
-            boolean isRefused = result.errorCount() > 0 && result.all().getTotalCount() == 0;
-            if (isRefused || (step >= STEPS_MIN && isCompiled)) {
+            boolean isRefused = result.errorCount() > 0 && result.counts().operations() == 0;
+            left = Math.max(0, left - result.all().getTotalCount());
+            if (isRefused || (phase.total() > 0 && left == 0) || (step >= STEPS_MIN && isCompiled)) {
                 return;
             }
             beforeMs = nowMs;

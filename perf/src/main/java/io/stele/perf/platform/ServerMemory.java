@@ -45,9 +45,13 @@ public final class ServerMemory implements AutoCloseable {
         return residentMax;
     }
 
-    /** The same without file-backed pages. */
-    public long anonymousMax() {
-        return anonymousMax;
+    /** What the kernel cannot reclaim: the peak of the anonymous pages, and the server's files in /dev/shm now. */
+    public synchronized long heldMax() {
+        try {
+            return anonymousMax + ProcFiles.sharedBytes(pid);
+        } catch (IOException e) {
+            return anonymousMax; // it is unknown, has ended or belongs to another user
+        }
     }
 
     public void reset() {

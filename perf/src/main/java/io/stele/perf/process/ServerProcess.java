@@ -138,6 +138,11 @@ public final class ServerProcess implements AutoCloseable {
         return ProcFiles.number(pid(), "status", "RssAnon:") * 1024;
     }
 
+    /** The memory that the kernel cannot reclaim: anonymous pages, and the process's files in /dev/shm. */
+    public long heldBytes() throws IOException {
+        return anonymousBytes() + ProcFiles.sharedBytes(pid());
+    }
+
     /** Sends SIGSTOP or SIGCONT. */
     public void pause(boolean isPaused) throws IOException, InterruptedException {
         Program.pause(process, isPaused);

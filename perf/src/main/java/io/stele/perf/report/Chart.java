@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +24,7 @@ final class Chart {
     }
 
     /** One curve, with ascending xs. */
-    record Line(String name, int color, boolean dashed, List<Double> xs, List<Double> ys) {}
+    record Line(String name, int color, boolean dashed, List<Double> xs, List<Double> ys, boolean dots) {}
 
     private static final String UPLOT = "org.webjars.npm/uplot";
 
@@ -42,6 +43,29 @@ final class Chart {
     /** Adds a curve, unless it has no points. A latency of 0 means that nothing was measured. */
     <T> void line(
             String name, int color, boolean dashed, List<T> points, ToDoubleFunction<T> toX, ToDoubleFunction<T> toY) {
+        add(name, color, dashed, false, points, toX, toY);
+    }
+
+    /** Adds points that no line joins. */
+    <T> void dots(String name, int color, List<T> points, ToDoubleFunction<T> toX, ToDoubleFunction<T> toY) {
+        add(
+                name,
+                color,
+                false,
+                true,
+                points.stream().sorted(Comparator.comparingDouble(toX)).toList(),
+                toX,
+                toY);
+    }
+
+    private <T> void add(
+            String name,
+            int color,
+            boolean dashed,
+            boolean dots,
+            List<T> points,
+            ToDoubleFunction<T> toX,
+            ToDoubleFunction<T> toY) {
         List<T> kept = points.stream()
                 .filter(point -> y != Scale.LATENCY || toY.applyAsDouble(point) > 0)
                 .toList();
@@ -51,7 +75,8 @@ final class Chart {
                     color,
                     dashed,
                     kept.stream().map(toX::applyAsDouble).toList(),
-                    kept.stream().map(toY::applyAsDouble).toList()));
+                    kept.stream().map(toY::applyAsDouble).toList(),
+                    dots));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.stele.perf.report;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,14 +79,20 @@ public final class Comparison {
         return text.toString();
     }
 
-    public String html() {
+    /** Writes the page and {@code verdict.json}. */
+    public void write(Path directory, Verdict verdict) throws IOException {
+        Files.writeString(Files.createDirectories(directory).resolve("index.html"), html(verdict));
+        Summary.JSON.writeValue(directory.resolve("verdict.json").toFile(), verdict);
+    }
+
+    String html(Verdict verdict) {
         String title = a.title() + " : " + b.title();
         StringBuilder body = new StringBuilder();
-        body.append(Html.heading(1, title));
+        body.append(verdict.html()).append(Html.heading(2, "The baseline A and the candidate B"));
         body.append(Html.dim(describe("A", a))).append(Html.dim(describe("B", b)));
         body.append(Html.table(heading(), rows));
-        body.append(Curves.all(
-                2, List.of(new Curves.Named("A " + a.title(), a), new Curves.Named("B " + b.title(), b))));
+        body.append(Curves.all(2, List.of(new Curves.Named("A", a), new Curves.Named("B", b))));
+        body.append(RunPage.server("Inside A", a)).append(RunPage.server("Inside B", b));
         if (!differences().isEmpty()) {
             body.append(Html.heading(2, "Differences"));
             body.append(Html.table(List.of("", "A", "B"), differences()));

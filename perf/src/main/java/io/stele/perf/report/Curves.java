@@ -4,7 +4,7 @@ import io.stele.perf.load.Sample;
 import io.stele.perf.report.Chart.Scale;
 import java.util.List;
 
-/** The three charts of a run, or of several laid over each other: each run has a colour. */
+/** The charts of a run, or of several laid over each other: each run has a colour. */
 final class Curves {
     /** A run and what its curve is called. */
     record Named(String name, Summary summary) {}
@@ -15,6 +15,7 @@ final class Curves {
         Chart percentiles = new Chart("percentile", Scale.NINES, Scale.LATENCY);
         Chart throughput = new Chart("seconds", Scale.LINEAR, Scale.LINEAR);
         Chart latency = new Chart("seconds", Scale.LINEAR, Scale.LATENCY);
+        Chart load = new Chart("operations completed in one second", Scale.LINEAR, Scale.LATENCY);
         for (int i = 0; i < runs.size(); i++) {
             String name = runs.get(i).name();
             Summary run = runs.get(i).summary();
@@ -26,12 +27,18 @@ final class Curves {
             throughput.line(name, i, false, run.timeline(), Sample::atSeconds, Sample::throughput);
             latency.line(name + " p99", i, false, run.timeline(), Sample::atSeconds, Sample::p99Ns);
             latency.line(name + " p50", i, true, run.timeline(), Sample::atSeconds, Sample::p50Ns);
+            load.dots(name + " p99", i, run.timeline(), Sample::throughput, Sample::p99Ns);
+            if (run.errorCount() > 0) {
+                throughput.line(name + " errors", i, true, run.timeline(), Sample::atSeconds, Sample::errors);
+            }
         }
-        return Html.heading(headingLevel, "Latency by percentile")
-                + percentiles.html()
-                + Html.heading(headingLevel, "Operations per second over time")
-                + throughput.html()
-                + Html.heading(headingLevel, "Latency over time")
-                + latency.html();
+        return "<div class=\"charts\">" + cell(headingLevel, "Latency over time", latency)
+                + cell(headingLevel, "Latency by percentile", percentiles)
+                + cell(headingLevel, "Operations per second over time", throughput)
+                + cell(headingLevel, "Latency against load, second by second", load) + "</div>\n";
+    }
+
+    private static String cell(int headingLevel, String title, Chart chart) {
+        return chart.lines().isEmpty() ? "" : "<div>" + Html.heading(headingLevel, title) + chart.html() + "</div>";
     }
 }

@@ -36,6 +36,10 @@ public final class Findings {
         this.options = new LinkedHashMap<>(options);
     }
 
+    public void option(String name, String value) {
+        options.put(name, value);
+    }
+
     public void figure(String name, String value) {
         figures.put(name, value);
     }

@@ -7,9 +7,11 @@ import java.util.Map;
 final class Html {
     private static final String STYLE = """
             :root { color-scheme: light dark; --ink: #1c2430; --dim: #5b6675; --page: #ffffff; --rule: #dde2e8;
-              --row: #f5f7f9; --c0: #0b62c4; --c1: #c2410c; --c2: #15803d; --c3: #7e22ce; }
+              --row: #f5f7f9; --c0: #0b62c4; --c1: #c2410c; --c2: #15803d; --c3: #7e22ce;
+              --bad: #c81e1e; --doubt: #a16207; }
             @media (prefers-color-scheme: dark) { :root { --ink: #e6eaf0; --dim: #9aa6b5; --page: #14181e;
-              --rule: #313a46; --row: #1b2129; --c0: #6cb0ff; --c1: #ff9d5c; --c2: #5fd38a; --c3: #cf9bff; } }
+              --rule: #313a46; --row: #1b2129; --c0: #6cb0ff; --c1: #ff9d5c; --c2: #5fd38a; --c3: #cf9bff;
+              --bad: #ff8080; --doubt: #f2c14e; } }
             body { margin: 0 auto; padding: 24px 20px 48px; max-width: 1000px; background: var(--page);
               color: var(--ink); font: 15px/1.5 system-ui, sans-serif; }
             h1 { font-size: 24px; margin: 0 0 4px; } h2 { font-size: 18px; margin: 36px 0 8px; }
@@ -19,6 +21,15 @@ final class Html {
             th, td { padding: 5px 10px; text-align: right; border-bottom: 1px solid var(--rule); white-space: nowrap; }
             th { color: var(--dim); font-weight: 600; } th:first-child, td:first-child { text-align: left; }
             table.words td { text-align: left; white-space: normal; } table.words td:first-child { color: var(--dim); }
+            .PASS { --tone: var(--c2); } .FAIL { --tone: var(--bad); } .INVALID { --tone: var(--doubt); }
+            .verdict { padding: 16px 20px 8px; border-left: 6px solid var(--tone); background: var(--row); }
+            .verdict h1 { font-size: 22px; font-weight: 500; } .verdict b { color: var(--tone); margin-right: 6px; }
+            .verdict ul { display: grid; grid-template-columns: auto auto 1fr; gap: 2px 20px; padding: 0; }
+            .verdict li { display: contents; } .verdict p::first-letter { text-transform: uppercase; }
+            .charts { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(420px, 100%), 1fr));
+              gap: 0 24px; }
+            .u-legend { width: auto; } .u-legend th, .u-legend td { border: 0; } .u-legend tr { --row: none; }
+            body .u-inline.u-live th::after { content: none; }
             tbody tr:nth-child(even) { background: var(--row); }
             """;
 

@@ -34,6 +34,13 @@ public final class Machine {
         return machine;
     }
 
+    /** The same, with the revision of the checkout that runs this benchmark. */
+    public static Map<String, String> describe(Path diskDirectory) {
+        return describe(
+                diskDirectory.toAbsolutePath(),
+                Path.of(System.getProperty("stele.home", "")).toAbsolutePath());
+    }
+
     private static String disk(Path directory) {
         try {
             return Files.getFileStore(directory).type();

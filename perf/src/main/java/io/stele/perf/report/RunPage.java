@@ -1,5 +1,8 @@
 package io.stele.perf.report;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,9 +11,34 @@ public final class RunPage {
 
     private RunPage() {}
 
-    public static String html(Summary summary) {
+    /** Writes the page and {@code summary.json}. */
+    public static void write(Path directory, Summary summary) throws IOException {
+        summary.write(directory);
+        Files.writeString(directory.resolve("index.html"), html(summary));
+    }
+
+    static String html(Summary summary) {
+        return Html.page(summary.title(), summary.verdict().html() + details(summary));
+    }
+
+    /** The members, and their own times. */
+    static String server(String title, Summary summary) {
+        return Html.heading(2, title + ": " + summary.server())
+                + Html.dim("Members: "
+                        + (summary.members().isEmpty() ? "not recorded" : String.join("; ", summary.members())))
+                + (summary.stages().isEmpty()
+                        ? Html.dim("The endpoints gave no stage times for this run.")
+                        : Html.dim("The endpoints' own metrics, which include other clients' requests:")
+                                + Html.table(
+                                        Stage.COLUMNS,
+                                        summary.stages().stream()
+                                                .map(Stage::row)
+                                                .toList()));
+    }
+
+    static String details(Summary summary) {
         StringBuilder body = new StringBuilder();
-        body.append(Html.heading(1, summary.title()));
+        body.append(Html.heading(2, summary.scenario() + " on " + summary.server()));
         body.append(Html.dim(summary.load() + "; " + summary.startedAt()));
         body.append(Html.table(
                 List.of("throughput", "operations", "seconds", "value bytes per second", "errors"),
@@ -26,9 +54,11 @@ public final class RunPage {
             body.append(Html.heading(2, "Errors and anomalies"));
             body.append(Html.table(null, troubles(summary)));
         }
-        body.append(Curves.all(2, List.of(new Curves.Named(summary.title(), summary))));
-        body.append(Html.facts("Machine", summary.machine())).append(Html.facts("Options", summary.options()));
-        return Html.page(summary.title(), body.toString());
+        body.append(Curves.all(2, List.of(new Curves.Named("all", summary))));
+        body.append(server("Inside the server", summary));
+        body.append(Html.facts("The generator's machine", summary.machine()))
+                .append(Html.facts("Options", summary.options()));
+        return body.toString();
     }
 
     private static List<List<String>> latencies(Summary summary) {
@@ -40,6 +70,7 @@ public final class RunPage {
         if (summary.service() != null) {
             rows.add(summary.service().row("from send to reply"));
         }
+        summary.beside().forEach((lane, latency) -> rows.add(latency.row(lane)));
         if (summary.disk() != null) {
             rows.add(summary.disk().row("bare write + fdatasync"));
         }
@@ -50,10 +81,10 @@ public final class RunPage {
         List<List<String>> rows = new ArrayList<>();
         summary.errors().forEach((reason, count) -> rows.add(List.of(Figures.count(count), reason)));
         if (summary.unsent() > 0) {
-            rows.add(List.of(Figures.count(summary.unsent()), "due but never sent: the server fell behind the rate"));
+            rows.add(List.of(Figures.count(summary.unsent()), "due but never sent"));
         }
         if (summary.empty() > 0) {
-            rows.add(List.of(Figures.count(summary.empty()), "replies without a key"));
+            rows.add(List.of(Figures.count(summary.empty()), "replies without a key, or locks that were taken"));
         }
         return rows;
     }

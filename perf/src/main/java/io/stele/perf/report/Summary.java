@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
-import io.stele.perf.load.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,18 +29,23 @@ import org.HdrHistogram.Histogram;
  * @param options    every option that shapes the load.
  * @param machine    what it ran on.
  * @param operations operations that succeeded.
- * @param seconds    from the beginning to the last reply.
+ * @param seconds    for how long load was offered, or until the last reply if that came later.
  * @param throughput operations per second.
  * @param keys       keys that replies carried or that writes touched.
  * @param bytes      value bytes that travelled.
  * @param empty      replies without a key where one was expected.
  * @param unsent     operations of an open loop that were due but could not be sent.
  * @param errors     failures by reason.
- * @param latency    of all operations; in an open loop counted from when each was due.
+ * @param latency    of all operations, also the failed and unsent; in an open loop counted from when each was due.
  * @param lanes      the same by kind of operation.
  * @param service    from send to reply: an open loop's only, else null.
  * @param disk       a bare write and fdatasync of as many bytes, or null.
  * @param timeline   the run by seconds.
+ * @param verdict    null in the reports of releases up to 0.6.0, which also lack the rest.
+ * @param invalid    the reasons why the figures do not describe the server.
+ * @param members    of the cluster.
+ * @param beside     latencies of watch events and keep-alives.
+ * @param stages     the members' own times.
  */
 public record Summary(
         int version,
@@ -63,24 +67,40 @@ public record Summary(
         Map<String, Latency> lanes,
         Latency service,
         Latency disk,
-        List<Sample> timeline) {
+        List<Sample> timeline,
+        Verdict verdict,
+        List<String> invalid,
+        List<String> members,
+        Map<String, Latency> beside,
+        List<Stage> stages) {
 
     static final int VERSION = 1;
-    private static final ObjectMapper JSON = new ObjectMapper()
+    static final ObjectMapper JSON = new ObjectMapper()
             .enable(SerializationFeature.INDENT_OUTPUT)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
+    public Summary {
+        invalid = invalid == null ? List.of() : invalid;
+        members = members == null ? List.of() : members;
+        beside = beside == null ? Map.of() : beside;
+        stages = stages == null ? List.of() : stages;
+    }
+
     /** What a run was, before its result is known. */
-    public record Subject(Scenario scenario, String server, String load, Map<String, String> options) {}
+    public record Subject(
+            String scenario, String server, List<String> members, String load, Map<String, String> options) {}
 
     /** Puts a result together with what it is the result of; {@code disk} may be null. */
-    public static Summary of(Subject subject, Map<String, String> machine, PhaseResult result, Histogram disk) {
-        Histogram all = result.all();
-        Map<String, Latency> lanes = new LinkedHashMap<>();
-        result.lanes().forEach((lane, histogram) -> lanes.put(lane, Latency.of(histogram)));
+    public static Summary of(
+            Subject subject,
+            Map<String, String> machine,
+            PhaseResult result,
+            Verdict verdict,
+            List<Stage> stages,
+            Histogram disk) {
         return new Summary(
                 VERSION,
-                subject.scenario().label(),
+                subject.scenario(),
                 subject.server(),
                 subject.load(),
                 Instant.ofEpochMilli(result.startedAtMs())
@@ -88,19 +108,35 @@ public record Summary(
                         .toString(),
                 subject.options(),
                 machine,
-                all.getTotalCount(),
+                result.counts().operations(),
                 result.seconds(),
                 result.throughput(),
-                result.keyCount(),
-                result.byteCount(),
-                result.emptyCount(),
-                result.unsentCount(),
+                result.counts().keys(),
+                result.counts().bytes(),
+                result.counts().empty(),
+                result.counts().unsent(),
                 new TreeMap<>(result.errors()),
-                Latency.of(all),
-                lanes,
-                result.service().getTotalCount() == 0 ? null : Latency.of(result.service()),
+                Latency.of(result.all()),
+                latencies(result.lanes()),
+                result.offered() == 0 ? null : Latency.of(result.service()),
                 disk == null ? null : Latency.of(disk),
-                result.timeline());
+                result.timeline(),
+                verdict,
+                result.invalid(),
+                subject.members(),
+                latencies(result.beside()),
+                stages);
+    }
+
+    private static Map<String, Latency> latencies(Map<String, Histogram> histograms) {
+        Map<String, Latency> lanes = new LinkedHashMap<>();
+        histograms.forEach((lane, histogram) -> lanes.put(lane, Latency.of(histogram)));
+        return lanes;
+    }
+
+    /** Whether the run ended before its time. */
+    public boolean stopped() {
+        return invalid.contains(PhaseResult.INTERRUPTED) || invalid.contains(PhaseResult.OUT_OF_SPACE);
     }
 
     public long errorCount() {

@@ -12,6 +12,9 @@ import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.DeleteRangeResponse;
 import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.LeaseGrpc;
+import io.stele.gateway.etcdserverpb.LeaseKeepAliveRequest;
+import io.stele.gateway.etcdserverpb.LeaseKeepAliveResponse;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.PutResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
@@ -22,7 +25,10 @@ import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Session;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * One gRPC channel. Keys and values are wrapped instead of copied, so they must not change until the response. Calls
@@ -31,7 +37,14 @@ import java.util.concurrent.TimeUnit;
 final class EtcdSession implements Session {
     private static final int CLOSE_MAX_SECONDS = 5;
 
+    /** A stream for each keep-alive, so that each has a current token. */
+    private static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE_ONCE =
+            LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
+                    .setType(MethodDescriptor.MethodType.UNARY)
+                    .build();
+
     private final ManagedChannel channel;
+    private EtcdWatches watches;
 
     EtcdSession(ManagedChannel channel) {
         this.channel = channel;
@@ -118,6 +131,44 @@ final class EtcdSession implements Session {
                 found(response.getCount(), 0);
             }
         });
+    }
+
+    @Override
+    public void create(byte[] key, long lease, Completion completion) {
+        ByteString name = UnsafeByteOperations.unsafeWrap(key);
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addCompareBuilder()
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setKey(name)
+                .setCreateRevision(0);
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(name).setLease(lease);
+        start(KVGrpc.getTxnMethod(), txn.build(), new Reply<TxnResponse>(completion) {
+            @Override
+            public void onMessage(TxnResponse response) {
+                found(response.getSucceeded() ? 1 : 0, 0);
+            }
+        });
+    }
+
+    @Override
+    public void keepAlive(long lease, Completion completion) {
+        start(
+                KEEP_ALIVE_ONCE,
+                LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
+                new Reply<LeaseKeepAliveResponse>(completion) {
+                    @Override
+                    public void onMessage(LeaseKeepAliveResponse response) {
+                        found(response.getTTL() > 0 ? 1 : 0, 0);
+                    }
+                });
+    }
+
+    @Override
+    public CompletableFuture<?> watch(byte[] from, byte[] to, LongConsumer stamps, Consumer<String> onLost) {
+        if (watches == null) {
+            watches = new EtcdWatches(channel);
+        }
+        return watches.add(from, to, stamps, onLost);
     }
 
     private <Q, R> void start(MethodDescriptor<Q, R> method, Q request, Reply<R> reply) {

@@ -2,7 +2,6 @@ package io.stele.perf.target;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -10,17 +9,17 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
-import io.stele.gateway.etcdserverpb.CompactionRequest;
-import io.stele.gateway.etcdserverpb.KVGrpc;
-import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
-import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.Reason;
+import io.stele.perf.load.MetricsPage;
 import io.stele.perf.load.Session;
+import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * etcd through plain grpc-java stubs: one channel, so one TCP connection, per session; replies are handled on the event
@@ -29,14 +28,20 @@ import java.util.concurrent.TimeUnit;
 final class EtcdTarget implements Target {
     private static final int FLOW_CONTROL_WINDOW = 8 << 20;
     private static final long ANSWER_MAX_SECONDS = 5;
-    private static final long COMPACTED_MAX_SECONDS = 60;
+    private static final Pattern VERSION = Pattern.compile("etcd_server_version\\{server_version=\"(.*)\"}");
 
     private final List<String> endpoints;
     private final Access access;
     private final EventLoopGroup eventLoops;
+    private final ServerProbe probe;
+    private final EtcdStore store;
+    private final int connections;
     private int connectionCount;
 
-    EtcdTarget(List<String> endpoints, Access access, int ioThreads) {
+    EtcdTarget(List<String> endpoints, Access access, ServerProbe probe, int connections, int ioThreads) {
+        this.probe = probe;
+        this.connections = connections;
+        store = new EtcdStore(endpoints, this::channel);
         this.endpoints = endpoints;
         this.access = access;
         this.eventLoops = new MultiThreadIoEventLoopGroup(
@@ -45,26 +50,41 @@ final class EtcdTarget implements Target {
 
     @Override
     public String describe() {
-        StatusRuntimeException refused = null;
-        for (String endpoint : endpoints) {
-            ManagedChannel channel = channel(endpoint);
-            try {
-                String version = MaintenanceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(ANSWER_MAX_SECONDS, TimeUnit.SECONDS)
-                        .status(StatusRequest.getDefaultInstance())
-                        .getVersion();
-                return "etcd " + version;
-            } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
-                    return "etcd (only root may read its version)";
-                }
-                refused = e;
-            } finally {
-                channel.shutdownNow();
+        return probe.stele().orElseGet(() -> "etcd " + version());
+    }
+
+    private String version() {
+        try {
+            return store.status().getVersion();
+        } catch (BenchException e) {
+            if (Status.fromThrowable(e).getCode() != Status.Code.PERMISSION_DENIED
+                    && !e.getMessage().contains("permission denied")) {
+                throw new BenchException(
+                        "cannot use the server at " + String.join(",", endpoints) + ": " + e.getMessage(), e);
             }
+            return metrics().values().stream()
+                    .flatMap(page -> page.values().keySet().stream())
+                    .map(VERSION::matcher)
+                    .filter(Matcher::matches)
+                    .map(name -> name.group(1))
+                    .findFirst()
+                    .orElse("(only root may read its version)");
         }
-        throw new BenchException(
-                "no etcd answers at " + String.join(",", endpoints) + ": " + Reason.of(refused), refused);
+    }
+
+    @Override
+    public String protocol() {
+        return "etcd";
+    }
+
+    @Override
+    public int connections() {
+        return connections;
+    }
+
+    @Override
+    public Store store() {
+        return store;
     }
 
     @Override
@@ -73,23 +93,8 @@ final class EtcdTarget implements Target {
     }
 
     @Override
-    public void compact() {
-        ManagedChannel channel = channel(endpoints.get(0));
-        try {
-            long revision = MaintenanceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(COMPACTED_MAX_SECONDS, TimeUnit.SECONDS)
-                    .status(StatusRequest.getDefaultInstance())
-                    .getHeader()
-                    .getRevision();
-            var unused = KVGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(COMPACTED_MAX_SECONDS, TimeUnit.SECONDS)
-                    .compact(
-                            CompactionRequest.newBuilder().setRevision(revision).build());
-        } catch (StatusRuntimeException e) {
-            throw new BenchException("cannot compact: " + Reason.of(e), e);
-        } finally {
-            channel.shutdownNow();
-        }
+    public Map<String, MetricsPage> metrics() {
+        return probe.metrics();
     }
 
     private ManagedChannel channel(String endpoint) {
@@ -105,6 +110,7 @@ final class EtcdTarget implements Target {
 
     @Override
     public void close() {
+        store.close();
         eventLoops
                 .shutdownGracefully(0, ANSWER_MAX_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(ANSWER_MAX_SECONDS * 1000);

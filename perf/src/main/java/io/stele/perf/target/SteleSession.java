@@ -1,95 +1,151 @@
 package io.stele.perf.target;
 
-import io.stele.client.RawClient;
+import io.stele.client.Bytes;
+import io.stele.client.Compare;
+import io.stele.client.DeleteResult;
+import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
+import io.stele.client.KeyValue;
+import io.stele.client.KvClient;
+import io.stele.client.Op;
+import io.stele.client.PutOptions;
+import io.stele.client.SteleClient;
+import io.stele.client.Txn;
+import io.stele.client.WatchEnd;
+import io.stele.client.WatchEvent;
+import io.stele.client.WatchEvents;
+import io.stele.client.WatchListener;
+import io.stele.client.WatchOptions;
 import io.stele.perf.load.Completion;
+import io.stele.perf.load.Reason;
 import io.stele.perf.load.Session;
-import io.stele.transport.SendResult;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
 
-/** One connection to Stele. The target owns the client and closes it. */
+/** The futures of the Java client. The target owns the client and closes it. */
 final class SteleSession implements Session {
-    /** Longer puts are written here and copied, shorter ones straight into the client's buffer. */
-    private static final int RAW_PUT_LENGTH_MAX = 4096;
+    private static final GetOptions SERIALIZABLE = GetOptions.DEFAULT.withSerializable();
 
-    private final RawClient client;
-    private final ThreadLocal<SteleRequests> requestsOfThread;
-    private final SteleBacklog backlog;
+    private final SteleClient client;
+    private final KvClient kv;
 
-    SteleSession(RawClient client, ThreadLocal<SteleRequests> requestsOfThread, SteleBacklog backlog) {
+    SteleSession(SteleClient client) {
         this.client = client;
-        this.requestsOfThread = requestsOfThread;
-        this.backlog = backlog;
+        kv = client.kv();
+    }
+
+    static GetOptions reading(boolean serializable) {
+        return serializable ? SERIALIZABLE : GetOptions.DEFAULT;
     }
 
     @Override
     public void put(byte[] key, byte[] values, int offset, int length, Completion completion) {
-        SteleRequests requests = requestsOfThread.get();
-        if (key.length + length > RAW_PUT_LENGTH_MAX) {
-            send(requests, requests.put(key, values, offset, length), reply(completion, length, false), completion);
-            return;
-        }
-        SteleReply reply = reply(completion, length, false);
-        int result =
-                client.put(requests.keyView(key), 0, key.length, requests.valueView(values), offset, length, reply, 0);
-        if (result == SendResult.BACK_PRESSURED) {
-            backlog.add(client, requests.buffer(), requests.put(key, values, offset, length), reply, completion);
-        } else {
-            check(result, completion);
-        }
+        report(kv.put(Bytes.of(key), value(values, offset, length)), put -> 1, length, completion);
     }
 
     @Override
     public void get(byte[] key, boolean serializable, Completion completion) {
-        SteleRequests requests = requestsOfThread.get();
-        send(requests, requests.get(key, serializable), reply(completion, 0, false), completion);
+        read(key, reading(serializable), completion);
     }
 
     @Override
     public void txn(byte[] key, byte[] values, int offset, int length, Completion completion) {
-        SteleRequests requests = requestsOfThread.get();
-        send(requests, requests.txn(key, values, offset, length), reply(completion, length, false), completion);
+        Bytes name = Bytes.of(key);
+        Txn txn = kv.txn()
+                .when(Compare.modRevision(name, Compare.Relation.GREATER, 0))
+                .then(Op.put(name, value(values, offset, length)))
+                .otherwise(Op.get(name));
+        report(txn.commit(), result -> result.succeeded() ? 1 : 0, length, completion);
+    }
+
+    @Override
+    public void create(byte[] key, long lease, Completion completion) {
+        Bytes name = Bytes.of(key);
+        Txn txn = kv.txn()
+                .when(Compare.absent(name))
+                .then(Op.put(name, Bytes.EMPTY, PutOptions.DEFAULT.withLease(lease)));
+        report(txn.commit(), result -> result.succeeded() ? 1 : 0, 0, completion);
     }
 
     @Override
     public void delete(byte[] key, Completion completion) {
-        SteleRequests requests = requestsOfThread.get();
-        send(requests, requests.delete(key), reply(completion, 0, false), completion);
+        report(kv.delete(Bytes.of(key)), DeleteResult::deleted, 0, completion);
     }
 
     @Override
     public void list(byte[] from, byte[] to, long limit, boolean serializable, Completion completion) {
-        SteleRequests requests = requestsOfThread.get();
-        int length = requests.range(from, to, limit, serializable, false);
-        send(requests, length, reply(completion, 0, false), completion);
+        read(from, reading(serializable).withRange(Bytes.of(to)).withLimit(limit), completion);
     }
 
     @Override
     public void count(byte[] from, byte[] to, Completion completion) {
-        SteleRequests requests = requestsOfThread.get();
-        send(requests, requests.range(from, to, 0, false, true), reply(completion, 0, true), completion);
+        report(
+                kv.get(
+                        Bytes.of(from),
+                        GetOptions.DEFAULT.withRange(Bytes.of(to)).withCountOnly()),
+                GetResult::count,
+                0,
+                completion);
     }
 
-    private static SteleReply reply(Completion completion, int valueLength, boolean countOnly) {
-        if (completion.attachment() instanceof SteleReply kept) {
-            return kept.expect(valueLength, countOnly);
-        }
-        SteleReply reply = new SteleReply(completion);
-        completion.attach(reply);
-        return reply.expect(valueLength, countOnly);
+    @Override
+    public void keepAlive(long lease, Completion completion) {
+        report(client.lease().keepAliveOnce(lease), renewed -> renewed.ttl() > 0 ? 1 : 0, 0, completion);
     }
 
-    private void send(SteleRequests requests, int length, SteleReply reply, Completion completion) {
-        int result = client.send(requests.buffer(), 0, length, reply, 0);
-        if (result == SendResult.BACK_PRESSURED) {
-            backlog.add(client, requests.buffer(), length, reply, completion);
-        } else {
-            check(result, completion);
-        }
+    @Override
+    public CompletableFuture<?> watch(byte[] from, byte[] to, LongConsumer stamps, Consumer<String> onLost) {
+        WatchOptions options = to.length == 0 ? WatchOptions.DEFAULT : WatchOptions.DEFAULT.withRange(Bytes.of(to));
+        return client.watch(Bytes.of(from), options, new WatchListener() {
+                    @Override
+                    @SuppressWarnings("deprecation") // reads without a copy
+                    public void onEvents(WatchEvents events) {
+                        for (WatchEvent event : events.events()) {
+                            if (event.pair().value().length() >= Long.BYTES) {
+                                stamps.accept(event.pair().value().int64(0));
+                            }
+                        }
+                    }
+
+                    @Override
+                    public void onEnd(WatchEnd end) {
+                        onLost.accept(end.text());
+                    }
+                })
+                .created();
     }
 
-    private static void check(int result, Completion completion) {
-        if (result != SendResult.QUEUED) {
-            completion.onFailure("not connected");
-        }
+    private void read(byte[] key, GetOptions options, Completion completion) {
+        var unused = kv.get(Bytes.of(key), options).whenComplete((result, failure) -> {
+            if (failure != null) {
+                completion.onFailure(Reason.of(failure));
+                return;
+            }
+            long bytes = 0;
+            for (KeyValue pair : result.pairs()) {
+                bytes += pair.value().length();
+            }
+            completion.onSuccess(result.pairs().size(), bytes);
+        });
+    }
+
+    private static <T> void report(
+            CompletableFuture<T> call, ToLongFunction<T> keys, int valueLength, Completion completion) {
+        var unused = call.whenComplete((result, failure) -> {
+            if (failure == null) {
+                long count = keys.applyAsLong(result);
+                completion.onSuccess(count, count * valueLength);
+            } else {
+                completion.onFailure(Reason.of(failure));
+            }
+        });
+    }
+
+    private static Bytes value(byte[] values, int offset, int length) {
+        return Bytes.of(Arrays.copyOfRange(values, offset, offset + length));
     }
 
     @Override

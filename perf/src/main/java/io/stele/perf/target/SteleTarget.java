@@ -1,66 +1,73 @@
 package io.stele.perf.target;
 
+import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
-import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.MetricsPage;
 import io.stele.perf.load.Session;
+import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
-import java.util.List;
-import java.util.concurrent.CompletionException;
+import java.util.Map;
 
-/**
- * Stele through its Java client's callback interface, with one connection per session. Given several members, the
- * connections go to the leader; given one, they all go to that member.
- */
+/** Stele through its public Java client, which routes the requests as it does for any application. */
 final class SteleTarget implements Target {
-    private static final int IN_FLIGHT_MAX = 16 * 1024;
+    /** The most that a connection takes. The load has its own limit, and the client must not block the pacer. */
+    private static final int IN_FLIGHT_MAX = 32_768;
 
     private final SteleClient client;
+    private final ServerProbe probe;
     private final int connections;
-    private final ThreadLocal<SteleRequests> requests = ThreadLocal.withInitial(SteleRequests::new);
-    private final SteleBacklog backlog = new SteleBacklog();
-    private int connectionCount;
+    private final boolean usesBuffers;
 
-    SteleTarget(List<String> endpoints, Access access, int connections, int ioThreads) {
+    SteleTarget(ClientContext context, ServerProbe probe, int connections, boolean usesBuffers) {
+        this.probe = probe;
         this.connections = connections;
+        this.usesBuffers = usesBuffers;
         try {
-            client = SteleClient.connect(access.context(endpoints)
-                    .connectionCount(connections)
-                    .threadCount(ioThreads)
-                    .inFlightMax(IN_FLIGHT_MAX));
+            client = SteleClient.connect(context.connectionCount(connections)
+                    .inFlightMax(Math.min(IN_FLIGHT_MAX, Math.max(1024, 2 * IN_FLIGHT_MAX / connections))));
         } catch (SteleException e) {
             throw new BenchException(e.getMessage(), e);
         }
     }
 
+    /** With its optional module, the client also works on etcd. */
     @Override
     public String describe() {
-        try {
-            return "stele " + client.maintenance().status().join().version();
-        } catch (CompletionException e) {
-            throw new BenchException(e.getCause().getMessage(), e);
-        }
+        return probe.stele().orElseGet(() -> {
+            String version = Store.await(client.maintenance().status()).version();
+            return (version.startsWith("3.") ? "etcd " : "stele ") + version;
+        });
+    }
+
+    @Override
+    public String protocol() {
+        return usesBuffers ? Targets.BUFFER : "stele";
+    }
+
+    @Override
+    public int connections() {
+        return connections;
     }
 
     @Override
     public Session connect() {
-        return new SteleSession(client.raw(connectionCount++ % connections), requests, backlog);
+        return usesBuffers ? new BufferSession(client) : new SteleSession(client);
     }
 
     @Override
-    public void compact() {
-        try {
-            long revision = client.maintenance().status().join().header().revision();
-            var unused = client.kv().compact(revision, false).join();
-        } catch (CompletionException e) {
-            throw new BenchException("cannot compact: " + e.getCause().getMessage(), e);
-        }
+    public Store store() {
+        return new SteleStore(client);
+    }
+
+    @Override
+    public Map<String, MetricsPage> metrics() {
+        return probe.metrics();
     }
 
     @Override
     public void close() {
-        backlog.close();
         client.close();
     }
 }

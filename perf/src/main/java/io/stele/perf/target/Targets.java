@@ -7,14 +7,27 @@ import java.util.List;
 
 /** Opens the stores that the benchmark supports. */
 public final class Targets {
+    /** Stele's client on Stele, and gRPC on any other server. */
+    public static final String AUTO = "auto";
+
+    public static final String BUFFER = "stele-buffer";
+    public static final List<String> NAMES = List.of(AUTO, "stele", BUFFER, "etcd");
+
+    private static final int GRPC_CONNECTIONS_DEFAULT = 8;
+
     private Targets() {}
 
     /** See {@link io.stele.perf.load.TargetFactory#open}. */
     public static Target open(String name, List<String> endpoints, Access access, int connections, int ioThreads) {
-        return switch (name) {
-            case "stele" -> new SteleTarget(endpoints, access, connections, ioThreads);
-            case "etcd" -> new EtcdTarget(endpoints, access, ioThreads);
-            default -> throw new BenchException("unknown target '" + name + "'");
-        };
+        if (!NAMES.contains(name)) {
+            throw new BenchException("unknown target '" + name + "'");
+        }
+        ServerProbe probe = new ServerProbe(endpoints, access);
+        if (name.equals("etcd") || (name.equals(AUTO) && probe.stele().isEmpty())) {
+            return new EtcdTarget(
+                    endpoints, access, probe, connections == 0 ? GRPC_CONNECTIONS_DEFAULT : connections, ioThreads);
+        }
+        return new SteleTarget(
+                access.context(endpoints).threadCount(ioThreads), probe, Math.max(1, connections), name.equals(BUFFER));
     }
 }

@@ -78,9 +78,9 @@ public final class BenchCluster implements AutoCloseable {
         return access;
     }
 
-    /** The highest resident memory of any member since it was started, without file-backed pages. */
+    /** The most that any member has held since it was started: anonymous pages, and its files in /dev/shm. */
     public long memoryBytes() {
-        return memories.stream().mapToLong(ServerMemory::anonymousMax).max().orElse(0);
+        return memories.stream().mapToLong(ServerMemory::heldMax).max().orElse(0);
     }
 
     public Side side() {

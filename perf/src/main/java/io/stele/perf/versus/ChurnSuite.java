@@ -1,8 +1,9 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.DeviceWrites;
 import io.stele.perf.platform.DirectoryLength;
@@ -142,7 +143,7 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
             Measured loaded = load.run(Phase.load(keys, CLIENTS, ++seed));
             board.add(side, label + "load", Unit.RATE, loaded.result().throughput(), loaded.cpuNsPerRequest());
             if (history > 0) {
-                load.run(ClusterLoad.counted(Scenario.PUT, keys, CLIENTS, history, ++seed));
+                load.run(ClusterLoad.counted(Operation.PUT, keys, CLIENTS, history, ++seed));
             }
             runCycles(load, calls, keys, warmUpCycles);
 
@@ -160,7 +161,7 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
             });
             long directoryBytes = DirectoryLength.of(cluster.dataDirectory(0)).bytes();
             board.add(side, label + "data directory", Unit.BYTES, (double) directoryBytes);
-            board.add(side, label + "peak anonymous memory", Unit.BYTES, (double) cluster.memoryBytes());
+            board.add(side, label + "peak held memory", Unit.BYTES, (double) cluster.memoryBytes());
             double cpuNs =
                     (double) totals.cpuNs / (double) (totals.early.getTotalCount() + totals.late.getTotalCount());
             board.add(side, label + "CPU per put", Unit.TIME, cpuNs);
@@ -182,7 +183,7 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
     }
 
     private Phase overwrites(KeySpace keys, long durationNs) {
-        return new Phase(Scenario.PUT, keys, CLIENTS, 0, durationNs, rate, false, false, 0, 0, ++seed);
+        return new Phase(Mix.of(Operation.PUT), keys, CLIENTS, 0, durationNs, rate, false, false, 0, ++seed);
     }
 
     private void restart(BenchCluster cluster, KeySpace keys, String label) throws IOException, InterruptedException {
@@ -195,7 +196,7 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
             board.add(
                     cluster.side(), label + "restart after kill -9", Unit.TIME, (double) (System.nanoTime() - beginNs));
             requireAllKeys(cluster, keys, count);
-            load.run(ClusterLoad.counted(Scenario.RANGE, keys, CLIENTS, CHECKED_GETS, ++seed));
+            load.run(ClusterLoad.counted(Operation.GET, keys, CLIENTS, CHECKED_GETS, ++seed));
         }
     }
 
@@ -224,7 +225,7 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
 
         void add(Measured measured, Histogram latencies) {
             latencies.add(measured.result().all());
-            putBytes += measured.result().byteCount();
+            putBytes += measured.result().counts().bytes();
             cpuNs += measured.cpuNs();
         }
     }

@@ -3,10 +3,11 @@ package io.stele.perf.versus;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class ClusterLoad implements AutoCloseable {
 
     private final BenchCluster cluster;
     private final Scoreboard board;
-    private final boolean isNative;
+
     private final Target target;
     private final LoadRunner runner;
 
@@ -41,13 +42,16 @@ final class ClusterLoad implements AutoCloseable {
 
     /** Connects to some of the members only. */
     ClusterLoad(BenchCluster cluster, List<String> endpoints, boolean isNative, Scoreboard board) {
+        this(cluster, endpoints, isNative && cluster.side().admin() == ClusterAdmin.STELE ? "stele" : "etcd", board);
+    }
+
+    /** The Java client keeps its default connections. */
+    ClusterLoad(BenchCluster cluster, List<String> endpoints, String protocol, Scoreboard board) {
         this.cluster = cluster;
         this.board = board;
-        this.isNative = isNative;
-        String protocol = isNative && cluster.side().admin() == ClusterAdmin.STELE ? "stele" : "etcd";
-        target = Targets.open(protocol, endpoints, cluster.access(), CONNECTIONS, 1);
+        target = Targets.open(protocol, endpoints, cluster.access(), protocol.equals("etcd") ? CONNECTIONS : 0, 1);
         try {
-            runner = new LoadRunner(target, CONNECTIONS);
+            runner = new LoadRunner(target, target.connections());
         } catch (RuntimeException e) {
             target.close();
             throw e;
@@ -55,17 +59,22 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     /** A closed loop over random keys that ends after so many requests. */
-    static Phase counted(Scenario scenario, KeySpace keys, int clients, long total, long seed) {
-        return new Phase(scenario, keys, clients, total, 0, 0, false, false, 0, 0, seed);
+    static Phase counted(Operation operation, KeySpace keys, int clients, long total, long seed) {
+        return new Phase(Mix.of(operation), keys, clients, total, 0, 0, false, false, 0, seed);
     }
 
     /** A closed loop over random keys that ends after so long. */
-    static Phase timed(Scenario scenario, KeySpace keys, int clients, Duration duration, long seed) {
-        return new Phase(scenario, keys, clients, 0, duration.toNanos(), 0, false, false, 0, 0, seed);
+    static Phase timed(Operation operation, KeySpace keys, int clients, Duration duration, long seed) {
+        return new Phase(Mix.of(operation), keys, clients, 0, duration.toNanos(), 0, false, false, 0, seed);
     }
 
-    boolean isNative() {
-        return isNative;
+    /** What a row calls the client. */
+    String client() {
+        return switch (target.protocol()) {
+            case "etcd" -> "gRPC";
+            case Targets.BUFFER -> "buffer API";
+            default -> "native";
+        };
     }
 
     Side side() {
@@ -87,8 +96,10 @@ final class ClusterLoad implements AutoCloseable {
         PhaseResult result = runUnchecked(phase);
         long cpuNs = cluster.cpuNs() - beforeNs;
         board.addFailures(side(), result.errors());
-        if (phase.scenario() == Scenario.RANGE && result.emptyCount() > 0) {
-            throw new BenchException(side().name() + " did not find " + result.emptyCount() + " keys that were put");
+        result.invalid().forEach(reason -> board.print(side(), "INVALID: " + reason));
+        if (phase.mix().has(Operation.GET) && result.counts().empty() > 0) {
+            throw new BenchException(
+                    side().name() + " did not find " + result.counts().empty() + " keys that were put");
         }
         return new Measured(result, cpuNs);
     }

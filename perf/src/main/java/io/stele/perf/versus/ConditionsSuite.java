@@ -2,9 +2,10 @@ package io.stele.perf.versus;
 
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.Program;
 import io.stele.perf.versus.Scoreboard.Unit;
@@ -126,7 +127,7 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
     }
 
     private void measureColdData(BenchCluster cluster) throws IOException, InterruptedException {
-        Phase gets = ClusterLoad.timed(Scenario.RANGE, keys(LARGE_LENGTH), 32, duration, 1);
+        Phase gets = ClusterLoad.timed(Operation.GET, keys(LARGE_LENGTH), 32, duration, 1);
         Phase puts = paced(new KeySpace("bench/one/", KEY_LENGTH, 1, 256, 1), 100);
         send(cluster, Phase.load(gets.keys(), 64, 1));
         send(cluster, gets);
@@ -187,11 +188,11 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
     }
 
     private Phase saturating(int valueLength, int clients) {
-        return ClusterLoad.timed(Scenario.PUT, keys(valueLength), clients, duration, 1);
+        return ClusterLoad.timed(Operation.PUT, keys(valueLength), clients, duration, 1);
     }
 
     private Phase paced(KeySpace keys, int rate) {
-        return new Phase(Scenario.PUT, keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, 0, 1);
+        return new Phase(Mix.of(Operation.PUT), keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, 1);
     }
 
     private KeySpace keys(int valueLength) {

@@ -2,8 +2,9 @@ package io.stele.perf.versus;
 
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.report.Figures;
 import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.Scoreboard.Unit;
@@ -128,12 +129,12 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
             runner.withClusters(sides, 1, this::warmMember);
         }
         if (rows.contains(Row.PUTS_4K)) {
-            Phase puts = timed(Scenario.PUT, 4000, CLIENTS);
+            Phase puts = timed(Operation.PUT, 4000, CLIENTS);
             runner.withClusters(
                     sides, CLUSTER_MEMBERS, all -> saturate("3 members, gRPC puts of 4 KB", all, false, puts, 1));
         }
         if (rows.contains(Row.PUTS_512K)) {
-            Phase puts = timed(Scenario.PUT, 512 * 1024, HUGE_VALUE_CLIENTS);
+            Phase puts = timed(Operation.PUT, 512 * 1024, HUGE_VALUE_CLIENTS);
             // A third of the warm-up, because this load fills the disk at hundreds of megabytes a second.
             runner.withClusters(
                     sides, CLUSTER_MEMBERS, all -> saturate("3 members, gRPC puts of 512 KiB", all, false, puts, 3));
@@ -149,7 +150,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
                     ClusterLoad load = new ClusterLoad(all.get(0), false, board)) {
                 calls.put("first");
                 if (!clientWarmUp.isZero()) {
-                    load.run(timed(Scenario.PUT, VALUE_LENGTH, CLIENTS).lasting(clientWarmUp.toNanos()));
+                    load.run(timed(Operation.PUT, VALUE_LENGTH, CLIENTS).lasting(clientWarmUp.toNanos()));
                 }
             }
         });
@@ -173,7 +174,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
     private void firstPuts(BenchCluster cluster) throws InterruptedException {
         try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
             KeySpace keys = keys(keyCount, VALUE_LENGTH);
-            Measured puts = load.run(ClusterLoad.counted(Scenario.PUT, keys, CLIENTS, keyCount, 1));
+            Measured puts = load.run(ClusterLoad.counted(Operation.PUT, keys, CLIENTS, keyCount, 1));
             String label = "3 new members, first " + Figures.count(keyCount) + " gRPC puts";
             board.add(load.side(), label, Unit.RATE, puts.result().throughput(), puts.cpuNsPerRequest());
         }
@@ -182,7 +183,8 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
     private void lightLoad(BenchCluster cluster) throws InterruptedException {
         KeySpace keys = keys(keyCount, LIGHT_VALUE_LENGTH);
         long windowNs = window.toNanos();
-        Phase puts = new Phase(Scenario.PUT, keys, LIGHT_CLIENTS_MAX, 0, windowNs, LIGHT_RATE, false, false, 0, 0, 1);
+        Phase puts =
+                new Phase(Mix.of(Operation.PUT), keys, LIGHT_CLIENTS_MAX, 0, windowNs, LIGHT_RATE, false, false, 0, 1);
         try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
             for (String half : List.of("first", "next")) {
                 Measured measured = load.run(puts);
@@ -210,7 +212,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
                 boolean isGet = row == Row.GRPC_GETS || row == Row.NATIVE_GETS;
                 String label = "1 warm member, " + (isNative ? "native " : "gRPC ") + (isGet ? "gets" : "puts")
                         + (isNative ? " (etcd: gRPC)" : "");
-                Phase phase = timed(isGet ? Scenario.RANGE : Scenario.PUT, VALUE_LENGTH, CLIENTS);
+                Phase phase = timed(isGet ? Operation.GET : Operation.PUT, VALUE_LENGTH, CLIENTS);
                 saturate(label, clusters, isNative, phase, 1);
             }
         }
@@ -280,8 +282,8 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
         }
     }
 
-    private Phase timed(Scenario scenario, int valueLength, int clients) {
-        return ClusterLoad.timed(scenario, keys(keyCount, valueLength), clients, duration, 1);
+    private Phase timed(Operation operation, int valueLength, int clients) {
+        return ClusterLoad.timed(operation, keys(keyCount, valueLength), clients, duration, 1);
     }
 
     private static KeySpace keys(long count, int valueLength) {

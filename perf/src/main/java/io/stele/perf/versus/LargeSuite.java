@@ -1,8 +1,8 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.DirectoryLength;
 import io.stele.perf.platform.PageCache;
@@ -130,7 +130,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
             addLoad(side, "load", puts);
             board.add(side, "bytes written per byte stored", Unit.NUMBER, writtenBytes / storedBytes);
             board.add(side, "data directory per byte stored", Unit.NUMBER, directoryBytes / storedBytes);
-            board.add(side, "peak anonymous memory during the load", Unit.BYTES, (double) memoryBytes);
+            board.add(side, "peak held memory during the load", Unit.BYTES, (double) memoryBytes);
         }
     }
 
@@ -158,7 +158,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
 
     private void warmGets(BenchCluster cluster) throws InterruptedException {
         try (ClusterLoad load = connect(cluster)) {
-            Phase gets = ClusterLoad.timed(Scenario.RANGE, keys, CLIENTS, duration, 2);
+            Phase gets = ClusterLoad.timed(Operation.GET, keys, CLIENTS, duration, 2);
             load.run(gets.lasting(gets.durationNs()));
             addLoad(cluster.side(), "warm gets", load.run(gets));
         }
@@ -168,7 +168,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
         restartCold(cluster);
         try (ClusterLoad load = connect(cluster)) {
             long before = readBytes(cluster);
-            Measured gets = load.run(ClusterLoad.counted(Scenario.RANGE, keys, 1, COLD_GET_COUNT, 4));
+            Measured gets = load.run(ClusterLoad.counted(Operation.GET, keys, 1, COLD_GET_COUNT, 4));
             double bytesPerGet = (double) (readBytes(cluster) - before) / COLD_GET_COUNT;
             board.add(cluster.side(), "disk read by a cold start", Unit.BYTES, (double) before / members);
             board.add(cluster.side(), "disk read per cold get", Unit.BYTES, bytesPerGet);
@@ -189,7 +189,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
         try (ClusterLoad load = connect(cluster);
                 GrpcCalls calls = cluster.calls()) {
             long term = calls.term();
-            Measured puts = load.run(ClusterLoad.timed(Scenario.PUT, keys, CLIENTS, duration, 5));
+            Measured puts = load.run(ClusterLoad.timed(Operation.PUT, keys, CLIENTS, duration, 5));
             addLoad(cluster.side(), "cold puts", puts);
             if (members > 1) {
                 board.add(cluster.side(), "cold puts, elections", Unit.NUMBER, (double) (calls.term() - term));
@@ -207,7 +207,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
 
     private void delete(BenchCluster cluster) throws IOException, InterruptedException {
         ServerProcess member = cluster.members().get(0);
-        board.add(cluster.side(), "anonymous memory before the deletes", Unit.BYTES, (double) member.anonymousBytes());
+        board.add(cluster.side(), "held memory before the deletes", Unit.BYTES, (double) member.heldBytes());
         try (GrpcCalls calls = cluster.calls()) {
             for (int range = 0; range < DELETED_RANGES; range++) {
                 calls.delete(rangeStart(range), rangeStart(range + 1));
@@ -215,7 +215,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
             calls.compactKeeping(0);
         }
         Thread.sleep(duration.toMillis());
-        board.add(cluster.side(), "anonymous memory after deleting 90 %", Unit.BYTES, (double) member.anonymousBytes());
+        board.add(cluster.side(), "held memory after deleting 90 %", Unit.BYTES, (double) member.heldBytes());
     }
 
     private static String rangeStart(int range) {

@@ -1,9 +1,10 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.LoadCurves;
 import java.io.IOException;
@@ -106,7 +107,7 @@ public final class LatencySuite extends Suite<LatencySuite.Row> {
             load.connect(keys);
             measureCurve(load.side().name() + " " + protocol, rate -> {
                 Phase puts = new Phase(
-                        Scenario.PUT, keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, 0, rate);
+                        Mix.of(Operation.PUT), keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, rate);
                 if (!warmUp.isZero()) {
                     load.run(puts.lasting(warmUp.toNanos()));
                 }
@@ -119,7 +120,8 @@ public final class LatencySuite extends Suite<LatencySuite.Row> {
                         measured.percentileNs(99),
                         measured.cpuNsPerRequest());
                 PhaseResult result = measured.result();
-                return LoadCurves.Step.of(rate, result.throughput(), result.all(), result.unsentCount());
+                return LoadCurves.Step.of(
+                        rate, result.throughput(), result.all(), result.counts().unsent());
             });
         }
     }

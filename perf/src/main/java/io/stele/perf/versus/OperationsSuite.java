@@ -4,10 +4,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.process.Program;
 import io.stele.perf.versus.Scoreboard.Unit;
@@ -95,7 +96,8 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
                     (side, round) -> runner.withCluster(side, row == Row.RESTORE ? 1 : MEMBERS, cluster -> {
                         KeySpace keys = keys(valueSize);
                         try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
-                            load.run(new Phase(Scenario.PUT, keys, CLIENTS, keyCount, 0, 0, true, false, 0, 0, 1));
+                            load.run(
+                                    new Phase(Mix.of(Operation.PUT), keys, CLIENTS, keyCount, 0, 0, true, false, 0, 1));
                         }
                         switch (row) {
                             case REPLACE_MEMBER -> replaceMember(cluster);
@@ -200,7 +202,16 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
 
     private Phase paced(long rate, Duration duration) {
         return new Phase(
-                Scenario.PUT, keys(LIGHT_VALUE_LENGTH), CLIENTS, 0, duration.toNanos(), rate, false, false, 0, 0, 1);
+                Mix.of(Operation.PUT),
+                keys(LIGHT_VALUE_LENGTH),
+                CLIENTS,
+                0,
+                duration.toNanos(),
+                rate,
+                false,
+                false,
+                0,
+                1);
     }
 
     /** Both servers refuse a change of members until the others have been connected for some seconds. */

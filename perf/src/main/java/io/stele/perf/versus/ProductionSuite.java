@@ -1,8 +1,10 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
-import io.stele.perf.load.Scenario;
+import io.stele.perf.target.Targets;
 import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.Scoreboard.Unit;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Option;
         name = ProductionSuite.NAME,
         description = {
             "Compares three members each of Stele and etcd, with mutual TLS and a password user. The default.",
-            "Stele is measured over gRPC and its native protocol. CPU is that of all members together. Rows:",
+            "Stele is measured over gRPC, the Java client and its buffer API. CPU is that of all members. Rows:",
             "  start                    new members: start to ready, then 200 gRPC puts/s of 4 KB",
             "  gets                     linearizable gets of 4 KB, 256 at a time",
             "  lists                    lists of 500 values of 4 KB, 9 at a time",
@@ -25,7 +27,7 @@ import picocli.CommandLine.Option;
             "  updates                  guarded updates of 4 KB, 64 at a time",
             "  one-put                  puts of 1 KB, one at a time",
             "  light                    30 puts/s of 1 KB, for three times --duration",
-            "Takes about 15 minutes by default. Exits with 1 if a request failed."
+            "Takes about 20 minutes by default. Exits with 1 if a request failed."
         })
 public final class ProductionSuite extends Suite<ProductionSuite.Row> {
     public static final String NAME = "production";
@@ -82,17 +84,17 @@ public final class ProductionSuite extends Suite<ProductionSuite.Row> {
         for (Row row : rows) {
             switch (row) {
                 case START -> compareStarts();
-                case GETS -> compare("gets of 4 KB", timed(Scenario.RANGE, LARGE_LENGTH, 256));
+                case GETS -> compare("gets of 4 KB", timed(Operation.GET, LARGE_LENGTH, 256));
                 case LISTS -> compare("lists of 2 MB", lists());
-                case PUTS_SMALL -> compare("puts of 256 B", timed(Scenario.PUT, 256, 256));
-                case PUTS_LARGE -> compare("puts of 4 KB", timed(Scenario.PUT, LARGE_LENGTH, 64));
-                case UPDATES -> compare("guarded updates of 4 KB", timed(Scenario.TXN, LARGE_LENGTH, 64));
-                case ONE_PUT -> compare("one client's put", timed(Scenario.PUT, 1024, 1));
+                case PUTS_SMALL -> compare("puts of 256 B", timed(Operation.PUT, 256, 256));
+                case PUTS_LARGE -> compare("puts of 4 KB", timed(Operation.PUT, LARGE_LENGTH, 64));
+                case UPDATES -> compare("guarded updates of 4 KB", timed(Operation.TXN, LARGE_LENGTH, 64));
+                case ONE_PUT -> compare("one client's put", timed(Operation.PUT, 1024, 1));
                 case LIGHT -> compare("30 puts/s", paced(1024, 30));
             }
         }
         for (BenchCluster cluster : clusters) {
-            board.add(cluster.side(), "peak anonymous memory of a member", Unit.BYTES, (double) cluster.memoryBytes());
+            board.add(cluster.side(), "peak held memory of a member", Unit.BYTES, (double) cluster.memoryBytes());
         }
     }
 
@@ -100,7 +102,7 @@ public final class ProductionSuite extends Suite<ProductionSuite.Row> {
         Phase puts = paced(LARGE_LENGTH, 200);
         for (Side side : sides) { // warms this client up, and lets bin/stele create its class data archive
             BenchCluster unmeasured = runner.start(side.name(), side, 1, true);
-            runOnce(unmeasured, timed(Scenario.PUT, LARGE_LENGTH, 64));
+            runOnce(unmeasured, timed(Operation.PUT, LARGE_LENGTH, 64));
             runner.delete(unmeasured);
         }
         ComparisonRunner.alternate(rounds, sides, (side, round) -> {
@@ -128,12 +130,13 @@ public final class ProductionSuite extends Suite<ProductionSuite.Row> {
         List<ClusterLoad> loads = new ArrayList<>();
         try {
             for (BenchCluster cluster : clusters) {
-                if (phase.scenario().needsData()) {
+                if (phase.mix().needsData()) {
                     runOnce(cluster, Phase.load(phase.keys(), 64, 1));
                 }
                 loads.add(new ClusterLoad(cluster, false, board));
                 if (cluster.side().admin() == ClusterAdmin.STELE) {
                     loads.add(new ClusterLoad(cluster, true, board));
+                    loads.add(new ClusterLoad(cluster, cluster.memberEndpoints(), Targets.BUFFER, board));
                 }
             }
             for (ClusterLoad load : loads) {
@@ -151,7 +154,7 @@ public final class ProductionSuite extends Suite<ProductionSuite.Row> {
     /** A saturating load is judged by its rate, a paced one by its p99, and a single client by its p50. */
     private void measure(String label, ClusterLoad load, Phase phase) throws InterruptedException {
         Measured measured = load.run(phase);
-        String row = label + (load.isNative() ? ", native" : ", gRPC");
+        String row = label + ", " + load.client();
         double cpuNs = measured.cpuNsPerRequest();
         if (phase.openLoop() || phase.slots() == 1) {
             int percentile = phase.openLoop() ? 99 : 50;
@@ -161,18 +164,19 @@ public final class ProductionSuite extends Suite<ProductionSuite.Row> {
         }
     }
 
-    private Phase timed(Scenario scenario, int valueLength, int clients) {
-        return ClusterLoad.timed(scenario, keys(valueLength), clients, duration, 1);
+    private Phase timed(Operation operation, int valueLength, int clients) {
+        return ClusterLoad.timed(operation, keys(valueLength), clients, duration, 1);
     }
 
     private Phase lists() {
         KeySpace keys = new KeySpace("bench/list/", KEY_LENGTH, LIST_KEYS, LARGE_LENGTH, 1);
-        return ClusterLoad.timed(Scenario.LIST, keys, ClusterLoad.CONNECTIONS, duration, 1);
+        return ClusterLoad.timed(Operation.LIST, keys, ClusterLoad.CONNECTIONS, duration, 1);
     }
 
     private Phase paced(int valueLength, int rate) {
         long durationNs = 3 * duration.toNanos();
-        return new Phase(Scenario.PUT, keys(valueLength), IN_FLIGHT_MAX, 0, durationNs, rate, false, false, 0, 0, 1);
+        return new Phase(
+                Mix.of(Operation.PUT), keys(valueLength), IN_FLIGHT_MAX, 0, durationNs, rate, false, false, 0, 1);
     }
 
     private KeySpace keys(int valueLength) {

@@ -96,7 +96,7 @@ public final class Scoreboard {
                 lines);
     }
 
-    private void print(Side side, String text) {
+    void print(Side side, String text) {
         out.println(String.format(Locale.ROOT, "%-6s %s", side.name(), text));
         out.flush();
     }

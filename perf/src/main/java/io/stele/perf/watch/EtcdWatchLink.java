@@ -27,6 +27,7 @@ final class EtcdWatchLink implements WatchLink, ClientResponseObserver<WatchRequ
     private static final int WINDOW = 1024 * 1024;
     private static final long CREATED_MAX_NS = TimeUnit.SECONDS.toNanos(60);
 
+    private final String prefix;
     private final ManagedChannel channel;
     private final ConcurrentLinkedQueue<EventSink> uncreated = new ConcurrentLinkedQueue<>();
     private final Map<Long, EventSink> sinks = new ConcurrentHashMap<>();
@@ -35,7 +36,8 @@ final class EtcdWatchLink implements WatchLink, ClientResponseObserver<WatchRequ
     private boolean isStalled;
     private volatile String failure;
 
-    EtcdWatchLink(List<String> endpoints, Access access, int number) {
+    EtcdWatchLink(String prefix, List<String> endpoints, Access access, int number) {
+        this.prefix = prefix;
         String endpoint = endpoints.get(number % endpoints.size());
         channel = access.channel(endpoint)
                 .flowControlWindow(WINDOW)
@@ -54,11 +56,11 @@ final class EtcdWatchLink implements WatchLink, ClientResponseObserver<WatchRequ
     public void watch(EventSink sink) {
         WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setStartRevision(sink.startRevision());
         if (sink.key() < 0) {
-            byte[] end = PREFIX.getBytes(StandardCharsets.US_ASCII);
+            byte[] end = prefix.getBytes(StandardCharsets.US_ASCII);
             end[end.length - 1]++;
-            create.setKey(ByteString.copyFromUtf8(PREFIX)).setRangeEnd(UnsafeByteOperations.unsafeWrap(end));
+            create.setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(UnsafeByteOperations.unsafeWrap(end));
         } else {
-            create.setKey(UnsafeByteOperations.unsafeWrap(WatchLink.key(sink.key())));
+            create.setKey(UnsafeByteOperations.unsafeWrap(WatchLink.key(prefix, sink.key())));
         }
         wantedCount.incrementAndGet();
         uncreated.add(sink);

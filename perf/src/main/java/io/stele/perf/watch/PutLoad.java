@@ -1,7 +1,9 @@
 package io.stele.perf.watch;
 
 import io.stele.perf.load.Completion;
+import io.stele.perf.load.Histograms;
 import io.stele.perf.load.Pacing;
+import io.stele.perf.load.Phase;
 import java.util.BitSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +16,7 @@ final class PutLoad {
     private static final long LATENCY_MAX_NS = 3_600_000_000_000L;
 
     private final Putter putter;
+    private final String prefix;
     private final long keys;
     private final int valueLength;
     private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
@@ -22,7 +25,8 @@ final class PutLoad {
     private long nextPut;
     private long failed;
 
-    PutLoad(Putter putter, long keys, int valueLength) {
+    PutLoad(Putter putter, String prefix, long keys, int valueLength) {
+        this.prefix = prefix;
         this.putter = putter;
         this.keys = keys;
         this.valueLength = Math.max(valueLength, Payload.LENGTH_MIN);
@@ -30,7 +34,7 @@ final class PutLoad {
 
     /** A closed loop. */
     void bulk(long count) throws InterruptedException {
-        permits.acquire(IN_FLIGHT_MAX - BULK_IN_FLIGHT);
+        Pacing.acquire(permits, IN_FLIGHT_MAX - BULK_IN_FLIGHT);
         for (long i = 0; i < count; i++) {
             put(System.nanoTime());
         }
@@ -52,15 +56,15 @@ final class PutLoad {
     }
 
     private void put(long dueNs) throws InterruptedException {
-        permits.acquire();
+        Pacing.acquire(permits, 1);
         long number = nextPut++;
         long key = ((number * 0x9E3779B97F4A7C15L) >>> 1) % keys;
         byte[] value = Payload.of(valueLength, System.nanoTime(), number, key);
-        putter.put(WatchLink.key(key), value, new Ended(number, dueNs));
+        putter.put(WatchLink.key(prefix, key), value, new Ended(number, dueNs));
     }
 
     private void drain() throws InterruptedException {
-        permits.acquire(IN_FLIGHT_MAX);
+        Pacing.acquire(permits, IN_FLIGHT_MAX);
         permits.release(IN_FLIGHT_MAX);
     }
 
@@ -99,6 +103,7 @@ final class PutLoad {
 
         @Override
         public void onFailure(String reason) {
+            latency.recordValue(Histograms.clamped(Math.max(Phase.TIMEOUT_NS, System.nanoTime() - dueNs)));
             synchronized (PutLoad.this) {
                 failed++;
             }

@@ -23,22 +23,24 @@ import java.util.concurrent.locks.LockSupport;
 final class SteleWatchLink implements WatchLink {
     private static final long CREATED_MAX_SECONDS = 60;
 
+    private final String prefix;
     private final SteleClient client;
     private final List<Watch> watches = new ArrayList<>();
     private volatile boolean isStalled;
 
-    SteleWatchLink(List<String> endpoints, Access access, int number) {
+    SteleWatchLink(String prefix, List<String> endpoints, Access access, int number) {
+        this.prefix = prefix;
         // Each link starts at a different endpoint and fails over to the others.
         List<String> turned = new ArrayList<>(endpoints);
         Collections.rotate(turned, -number);
-        client = SteleClient.connect(access.context(turned));
+        client = SteleClient.connect(access.context(turned).directCallbacks(true)); // a stall must stop the reads
     }
 
     @Override
     public void watch(EventSink sink) {
         WatchOptions options = WatchOptions.DEFAULT.withStartRevision(sink.startRevision());
         boolean all = sink.key() < 0;
-        Bytes key = all ? Bytes.of(PREFIX) : Bytes.of(WatchLink.key(sink.key()));
+        Bytes key = all ? Bytes.of(prefix) : Bytes.of(WatchLink.key(prefix, sink.key()));
         watches.add(client.watch().watch(key, all ? options.withPrefix() : options, new Listener(sink)));
     }
 

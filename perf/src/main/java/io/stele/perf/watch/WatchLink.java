@@ -5,8 +5,6 @@ import java.util.Locale;
 
 /** One connection with watches on it. */
 interface WatchLink extends AutoCloseable {
-    /** The prefix of all keys that a run writes. */
-    String PREFIX = "watch/";
 
     /** Watches the sink's key, or all keys. */
     void watch(EventSink sink);
@@ -20,7 +18,7 @@ interface WatchLink extends AutoCloseable {
     @Override
     void close();
 
-    static byte[] key(long number) {
-        return String.format(Locale.ROOT, "%s%010d", PREFIX, number).getBytes(StandardCharsets.US_ASCII);
+    static byte[] key(String prefix, long number) {
+        return String.format(Locale.ROOT, "%s%010d", prefix, number).getBytes(StandardCharsets.US_ASCII);
     }
 }

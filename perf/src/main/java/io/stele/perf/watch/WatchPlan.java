@@ -14,6 +14,7 @@ package io.stele.perf.watch;
  * @param killEverySeconds the interval between leader kills; 0 for none
  */
 public record WatchPlan(
+        String prefix,
         int watchers,
         int keyWatchers,
         int connections,

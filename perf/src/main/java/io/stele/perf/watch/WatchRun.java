@@ -41,17 +41,17 @@ public final class WatchRun {
         this.plan = plan;
         this.links = links;
         this.servers = servers;
-        load = new PutLoad(puts, plan.keys(), plan.valueLength());
+        load = new PutLoad(puts, plan.prefix(), plan.keys(), plan.valueLength());
         times = new PutTimes(load);
     }
 
-    /** Runs against a store that nobody else writes to. The target is {@code stele} or {@code etcd}. */
+    /** Runs against a prefix that no other client writes to. The target is {@code stele} or {@code etcd}. */
     public static WatchResult run(WatchPlan plan, String target, Access access, WatchedServers servers, Putter puts)
             throws InterruptedException {
         List<String> endpoints = servers.endpoints();
         IntFunction<WatchLink> links = switch (target) {
-            case "stele" -> number -> new SteleWatchLink(endpoints, access, number);
-            case "etcd" -> number -> new EtcdWatchLink(endpoints, access, number);
+            case "stele" -> number -> new SteleWatchLink(plan.prefix(), endpoints, access, number);
+            case "etcd" -> number -> new EtcdWatchLink(plan.prefix(), endpoints, access, number);
             default -> throw new BenchException("unknown target '" + target + "'");
         };
         WatchRun run = new WatchRun(plan, links, servers, puts);
@@ -161,10 +161,10 @@ public final class WatchRun {
         }
     }
 
-    private static void await(BooleanSupplier condition) {
+    private static void await(BooleanSupplier condition) throws InterruptedException {
         long deadlineNs = System.nanoTime() + SETTLE_MAX_NS;
         while (!condition.getAsBoolean() && System.nanoTime() < deadlineNs) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            Thread.sleep(1);
         }
     }
 
@@ -258,7 +258,7 @@ public final class WatchRun {
         }
     }
 
-    private Truth truth(long firstRevision) {
+    private Truth truth(long firstRevision) throws InterruptedException {
         Truth truth = new Truth(firstRevision);
         WatchLink link = links.apply(0);
         try {
@@ -272,7 +272,7 @@ public final class WatchRun {
     }
 
     /** Waits until each watcher has its last event, and returns how many timed out. */
-    private long settle(Truth truth) {
+    private long settle(Truth truth) throws InterruptedException {
         Predicate<Observer> isBehind = observer -> observer.lastRevision() < truth.of(observer.key()).last;
         await(() -> observers.stream().noneMatch(isBehind));
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)); // no further event may arrive

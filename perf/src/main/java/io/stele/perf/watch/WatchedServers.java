@@ -29,10 +29,7 @@ public interface WatchedServers {
             @Override
             public long memoryBytes() {
                 memories.forEach(ServerMemory::reset);
-                return memories.stream()
-                        .mapToLong(ServerMemory::anonymousMax)
-                        .max()
-                        .orElse(0);
+                return memories.stream().mapToLong(ServerMemory::heldMax).max().orElse(0);
             }
         };
     }

@@ -17,19 +17,24 @@ window.plot = ({label, x, y, lines}) => {
   const container = document.currentScript.previousElementSibling;
   const text = scale => value => value == null ? '' : SCALES[scale].format(value);
   const axis = scale =>
-    ({stroke: color('--dim'), grid: {stroke: color('--rule')}, values: (_, ticks) => ticks.map(text(scale))});
-  new uPlot({
+    ({stroke: color('--dim'), grid: {stroke: color('--rule'), width: 1}, values: (_, ticks) => ticks.map(text(scale))});
+  // A linear axis starts at zero, so that a steady figure looks steady.
+  const scale = name => SCALES[name].distr === 1 ? {time: false, range: (_, min, max) => [0, max * 1.05 || 1]} : {time: false, distr: 3};
+  const chart = new uPlot({
     width: container.clientWidth,
-    height: 320,
-    scales: {x: {time: false, distr: SCALES[x].distr}, y: {distr: SCALES[y].distr}},
-    axes: [{...axis(x), label}, {...axis(y), size: 76}],
-    series: [{label, value: (_, value) => text(x)(value)}, ...lines.map(line => ({
+    height: 280,
+    scales: {x: scale(x), y: scale(y)},
+    axes: [{...axis(x), label, ...x === 'NINES' && {incrs: [1, 2]}}, {...axis(y), size: 76}],
+    legend: {markers: {dash: (_, series) => lines[series - 1].dashed ? 'dashed' : 'solid'}},
+    series: [{label: ' ', value: (_, value) => text(x)(value)}, ...lines.map(line => ({
       label: line.name,
       stroke: color(`--c${line.color % 4}`),
       dash: line.dashed ? [5, 4] : [],
       width: 2,
+      ...line.dots && {paths: () => null, points: {show: true, size: 7, fill: color(`--c${line.color % 4}`)}},
       spanGaps: true,
       value: (_, value) => text(y)(value),
     }))],
   }, uPlot.join(lines.map(line => [line.xs, line.ys])), container);
+  new window.ResizeObserver(() => chart.setSize({width: container.clientWidth, height: chart.height})).observe(container);
 };

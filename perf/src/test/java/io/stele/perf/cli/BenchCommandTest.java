@@ -46,7 +46,7 @@ class BenchCommandTest {
                 "push                          | Unmatched argument at index 0: 'push'",
                 "put --clients=x               | Invalid value for option '--clients': 'x' is not an int",
                 "put --clients=-1              | --clients must be between 0 and 65536, not -1",
-                "put --target=redis            | --target must be stele or etcd, not 'redis'",
+                "put --target=redis            | --target must be auto, stele, stele-buffer or etcd, not 'redis'",
                 "put --endpoints=here          | Invalid value for option '--endpoints'",
                 "put --endpoints=a:70000       | 'a:70000' has no port from 1 to 65535",
                 "put --duration=soon           | 'soon' is not a duration such as 500ms, 10s, 2m or 1h",
@@ -82,7 +82,7 @@ class BenchCommandTest {
                 "watch --endpoints=a:1,b      | 'b' is not HOST:PORT",
                 "lists --endpoints=localhost  | 'localhost' is not HOST:PORT",
                 "kubernetes --peer-endpoints=localhost | 'localhost' is not HOST:PORT",
-                "suite --endpoints=redis=a:1   | --target must be stele or etcd, not 'redis'",
+                "suite --endpoints=redis=a:1   | --target must be auto, stele, stele-buffer or etcd, not 'redis'",
                 "suite --endpoints=etcd=a:1 --rounds=0 | --rounds must be 1 or more, not 0",
                 "put --disk-dir=/no/such      | --disk-dir is not a directory: /no/such",
                 "suite --endpoints=etcd=a:1 --disk-dir=/no/such | --disk-dir is not a directory: /no/such",
@@ -92,6 +92,12 @@ class BenchCommandTest {
                 "space --data-dir=/ --target=x | --target must be stele or etcd, not 'x'",
                 "space --data-dir=/ --endpoints=x | 'x' is not HOST:PORT",
                 "space --data-dir=/ --put-max=soon | 'soon' is not a duration",
+                "run nothing | the examples are",
+                "run locks --rate=x | --rate: 'x' is not a whole number",
+                "run locks --start-at=5 | is in the past",
+                "search locks --p99=5 | is not a threshold",
+                "compare locks | give two reports",
+                "put --context=/no/such | cannot use the context",
                 "disk --size=some              | 'some' is not a length",
                 "--compare only-one            | '--compare'",
             })
@@ -146,6 +152,42 @@ class BenchCommandTest {
     }
 
     @Test
+    void shouldListEveryCommandInASectionOfTheHelp() {
+        assertEquals(0, run("--help"));
+        BenchCommand.commandLine(new Console(targets, new PrintWriter(out), new PrintWriter(err), false))
+                .getHelp()
+                .subcommands()
+                .keySet()
+                .forEach(name -> assertTrue(out.toString().contains("\n  " + name + " "), name));
+        assertTrue(out.toString().indexOf("developers:") < out.toString().indexOf("\n  crash "));
+    }
+
+    @Test
+    void shouldGiveEachClusterOnlyItsOwnCredentials() throws Exception {
+        Path context = Files.writeString(
+                directory.resolve("context"), "endpoints: https://127.0.0.1:2\ncacert: ca\ncert: c\nkey: k\n");
+        List<String> opened = new ArrayList<>();
+        targets = (name, endpoints, access, connections, ioThreads) -> {
+            opened.add(endpoints + " " + access + " " + access.caFile());
+            return new FakeStore(FakeStore.Replies.WITHIN_THE_CALL);
+        };
+        run(
+                "compare",
+                "ycsb-c",
+                "--warm-up=0",
+                "--duration=1ms",
+                "--rounds=3",
+                "--context=" + context,
+                "--user=u:p",
+                "--baseline-endpoints=127.0.0.1:1",
+                "--baseline-cacert=old");
+        assertEquals(
+                List.of("[127.0.0.1:1] TLS old", "[127.0.0.1:2] mutual TLS, user u " + directory.resolve("ca")),
+                opened,
+                err.toString());
+    }
+
+    @Test
     void shouldDeleteEachKeyOnce() throws Exception {
         assertEquals(0, run("delete", "--warm-up=0", "--key-space=500", "--clients=4", "--report=" + directory));
         Summary summary = Summary.read(directory);
@@ -158,10 +200,10 @@ class BenchCommandTest {
         FakeStore store = new FakeStore(FakeStore.Replies.WITHIN_THE_CALL);
         targets = (name, endpoints, access, connections, ioThreads) -> store;
         for (String keySize : new String[] {"32", "64", "16"}) {
-            String[] gets = {"get", "--total=10", "--warm-up=0", "--key-space=100", "--key-size=" + keySize};
+            String[] gets = {"get", "--total=10", "--warm-up=0", "--key-space=100", "--keep", "--key-size=" + keySize};
             assertEquals(0, run(gets), err.toString());
         }
-        assertEquals(300, store.keyCount());
+        assertEquals(303, store.keyCount(), "each prefix has its marker");
         assertFalse(out.toString().contains("held no key"), out.toString());
     }
 
@@ -227,7 +269,7 @@ class BenchCommandTest {
                 text.contains("directory 10.5 kB = 10.50 ×; without fixed WAL files and reserve 1.50 kB = 1.50"), text);
         assertTrue(
                 text.matches("(?s).*1\\.50 × live bytes still after [0-9.]+ s \\(wanted: 1\\.3 within 0 s\\).*"), text);
-        assertEquals(10, store.keyCount());
+        assertEquals(0, store.keyCount());
         assertEquals(3, store.compactionCount());
     }
 

@@ -1,51 +1,154 @@
 package io.stele.perf.load;
 
-import java.util.ArrayDeque;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Queue;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
-/** A store in memory that answers within the call or from a thread of its own, and fails or withholds on demand. */
-public final class FakeStore implements Target {
+/** A store in memory that answers within the call or from a thread of its own, and fails  on demand. */
+public final class FakeStore implements Target, Store {
+
     /** How replies travel. */
     public enum Replies {
         WITHIN_THE_CALL,
         FROM_ANOTHER_THREAD
     }
 
-    private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compare);
-    private final ExecutorService replier;
+    private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
+    private final Executor replier;
     private final AtomicLong requestCount = new AtomicLong();
-    private final Queue<Runnable> withheld = new ArrayDeque<>();
+    private final Set<Long> leases = new TreeSet<>();
+    private final List<BiConsumer<byte[], byte[]>> watches = new ArrayList<>();
     private volatile long failEvery = Long.MAX_VALUE;
-    private volatile long withholdFirst;
+    private long used;
+    private long quota = 1L << 50;
     private int openSessions;
     private int compactions;
 
     public FakeStore(Replies replies) {
-        replier = replies == Replies.WITHIN_THE_CALL ? null : Executors.newSingleThreadExecutor();
+        this(replies == Replies.WITHIN_THE_CALL ? (Executor) Runnable::run : Executors.newSingleThreadExecutor());
+    }
+
+    public FakeStore(Executor replier) {
+        this.replier = replier;
     }
 
     /** Every n-th request is refused. */
-    void failEvery(long n) {
+    public void failEvery(long n) {
         failEvery = n;
     }
 
-    /** The first n requests get no reply before {@link #releaseWithheld}. */
-    void withholdFirst(long n) {
-        withholdFirst = n;
+    public synchronized void quota(long bytes) {
+        quota = bytes;
     }
 
-    synchronized int withheldCount() {
-        return withheld.size();
+    public synchronized void dropWatches() {
+        watches.clear();
     }
 
-    synchronized void releaseWithheld() {
-        withheld.forEach(Runnable::run);
-        withheld.clear();
+    private static byte[] bytes(String text) {
+        return text.getBytes(ISO_8859_1);
+    }
+
+    private synchronized void write(byte[] key, byte[] value) {
+        entries.put(key, value);
+        used += key.length + value.length;
+        watches.forEach(watch -> watch.accept(key, value));
+    }
+
+    @Override
+    public String protocol() {
+        return "etcd";
+    }
+
+    @Override
+    public int connections() {
+        return 8;
+    }
+
+    @Override
+    public Store store() {
+        return this;
+    }
+
+    @Override
+    public Map<String, MetricsPage> metrics() {
+        return Map.of();
+    }
+
+    @Override
+    public synchronized List<String> keys(String from, String to, int limit) {
+        return entries.subMap(bytes(from), bytes(to)).keySet().stream()
+                .limit(limit)
+                .map(key -> new String(key, ISO_8859_1))
+                .toList();
+    }
+
+    @Override
+    public synchronized Optional<String> value(String key) {
+        return Optional.ofNullable(entries.get(bytes(key))).map(value -> new String(value, ISO_8859_1));
+    }
+
+    @Override
+    public void put(String key, String value) {
+        write(bytes(key), bytes(value));
+    }
+
+    @Override
+    public synchronized void putIfEmpty(String key, String to, String value) {
+        if (keys(key, to, 1).isEmpty()) {
+            put(key, value);
+        }
+    }
+
+    @Override
+    public synchronized void delete(String from, String to) {
+        entries.subMap(bytes(from), bytes(to)).clear();
+    }
+
+    @Override
+    public synchronized CompletableFuture<?> grant(long lease, long ttlSeconds) {
+        return CompletableFuture.completedFuture(leases.add(lease));
+    }
+
+    @Override
+    public synchronized CompletableFuture<?> revoke(long lease) {
+        return CompletableFuture.completedFuture(leases.remove(lease));
+    }
+
+    @Override
+    public synchronized List<Long> leases() {
+        return List.copyOf(leases);
+    }
+
+    @Override
+    public synchronized boolean isNew() {
+        return used == 0;
+    }
+
+    @Override
+    public synchronized Space space() {
+        return new Space(used, quota);
+    }
+
+    @Override
+    public List<String> members() {
+        return List.of("m1");
     }
 
     /** How many keys there are. */
@@ -75,6 +178,7 @@ public final class FakeStore implements Target {
     @Override
     public synchronized void compact() {
         compactions++;
+        used = entries.values().stream().mapToLong(value -> value.length).sum();
     }
 
     /** How often {@link #compact} was called. */
@@ -84,8 +188,8 @@ public final class FakeStore implements Target {
 
     @Override
     public void close() {
-        if (replier != null) {
-            replier.shutdownNow();
+        if (replier instanceof ExecutorService thread) {
+            thread.shutdownNow();
         }
     }
 
@@ -98,21 +202,32 @@ public final class FakeStore implements Target {
                 completion.onSuccess(keyCount, bytes);
             }
         };
-        if (request <= withholdFirst) {
-            withheld.add(reply);
-        } else if (replier == null) {
-            reply.run();
-        } else {
-            replier.execute(reply);
-        }
+        replier.execute(reply);
     }
 
     private final class FakeSession implements Session {
         @Override
+        public void create(byte[] key, long lease, Completion completion) {
+            put(key, key, 0, 0, completion);
+        }
+
+        @Override
+        public void keepAlive(long lease, Completion completion) {
+            answer(completion, leases().contains(lease) ? 1 : 0, 0);
+        }
+
+        @Override
+        public CompletableFuture<?> watch(byte[] from, byte[] to, LongConsumer stamps, Consumer<String> onLost) {
+            return CompletableFuture.completedFuture(watches.add((key, value) -> {
+                if (value.length >= Long.BYTES && (to.length > 0 || Arrays.equals(from, key))) {
+                    stamps.accept(ByteBuffer.wrap(value).getLong());
+                }
+            }));
+        }
+
+        @Override
         public void put(byte[] key, byte[] values, int offset, int length, Completion completion) {
-            synchronized (FakeStore.this) {
-                entries.put(key.clone(), Arrays.copyOfRange(values, offset, offset + length));
-            }
+            write(key.clone(), Arrays.copyOfRange(values, offset, offset + length));
             answer(completion, 1, length);
         }
 

@@ -38,7 +38,7 @@ class KeySpaceTest {
 
     @Test
     void shouldBoundItsRangeByItsPrefix() {
-        assertEquals("k/", new String(keys.from(), StandardCharsets.US_ASCII));
+        assertEquals("k/\0", new String(keys.from(), StandardCharsets.US_ASCII));
         assertEquals("k0", new String(keys.to(), StandardCharsets.US_ASCII));
     }
 

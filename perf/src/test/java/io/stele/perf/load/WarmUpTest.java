@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class WarmUpTest {
     private static final KeySpace KEYS = new KeySpace("test/", 16, 1000, 100, 1);
-    private static final Phase PUTS = new Phase(Scenario.PUT, KEYS, 4, 0, 1, 0, false, false, 0, 0, 1);
+    private static final Phase PUTS = new Phase(Mix.of(Operation.PUT), KEYS, 4, 0, 1, 0, false, false, 0, 1);
     private static final long STEP_MS = 20;
 
     /** The number of steps, given the compilation time after each. */

@@ -8,16 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.MetricsPage;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
-import io.stele.perf.load.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReportTest {
     private static final long MS = 1_000_000;
+    private static final Verdict VERDICT = new Verdict(Verdict.Status.FAIL, "too <slow>", List.of(), List.of());
 
     @TempDir
     private Path directory;
@@ -47,9 +51,25 @@ class ReportTest {
                 new Sample(1, 480, scaleNs, 9 * scaleNs, 10 * scaleNs, 0),
                 new Sample(2, 520, scaleNs, 9 * scaleNs, 10 * scaleNs, 3));
         PhaseResult result = new PhaseResult(
-                1_700_000_000_000L, seconds, lanes, new Histogram(3), timeline, errors, 1000, 256_000, 0, 0);
-        var subject = new Summary.Subject(Scenario.PUT, server, "some load", Map.of("clients", "1", "in-flight", "1"));
-        return Summary.of(subject, Map.of("cpu", "<fast & loud>"), result, null);
+                1_700_000_000_000L,
+                seconds,
+                0,
+                lanes,
+                new Histogram(3),
+                Map.of(),
+                timeline,
+                errors,
+                new PhaseResult.Counts(1000, 1000, 256_000, 0, 0),
+                List.of());
+        var subject =
+                new Summary.Subject("put", server, List.of(), "some load", Map.of("clients", "1", "in-flight", "1"));
+        return Summary.of(
+                subject,
+                Map.of("cpu", "<fast & loud>"),
+                result,
+                VERDICT,
+                List.of(new Stage("WAL fsync", 1, 2, 3)),
+                null);
     }
 
     @Test
@@ -84,7 +104,17 @@ class ReportTest {
 
     @Test
     void shouldWriteAnIntervalLogThatHdrHistogramReads() throws IOException {
-        Phase phase = new Phase(Scenario.MIXED, new KeySpace("k/", 8, 10, 1, 1), 1, 0, MS, 0, false, false, 0.5, 0, 1);
+        Phase phase = new Phase(
+                new Mix(Map.of(Operation.GET, 1.0, Operation.PUT, 1.0)),
+                new KeySpace("k/", 8, 10, 1, 1),
+                1,
+                0,
+                MS,
+                0,
+                false,
+                false,
+                0,
+                1);
         Histogram gets = histogram(MS);
         Histogram puts = histogram(2 * MS);
         for (Histogram lane : List.of(gets, puts)) {
@@ -100,11 +130,11 @@ class ReportTest {
                 new HistogramLogReader(directory.resolve("latency.hlog").toFile())) {
             while (reader.hasNext()) {
                 Histogram read = (Histogram) reader.nextIntervalHistogram();
-                counts.merge(read.getTag(), read.getTotalCount(), Long::sum);
+                counts.merge(Objects.toString(read.getTag(), "untagged"), read.getTotalCount(), Long::sum);
                 assertTrue(read.getMaxValue() >= 1000 * MS);
             }
         }
-        assertEquals(Map.of("get", 2000L, "put", 2000L), counts);
+        assertEquals(Map.of("untagged", 4000L, "get", 2000L, "put", 2000L), counts);
     }
 
     @Test
@@ -112,9 +142,26 @@ class ReportTest {
         String html = RunPage.html(summary("stele 1", MS, 2, Map.of("a <reason>", 3L)));
         assertFalse(html.matches("(?s).*(href=|url\\(|fetch\\().*"), "the page must not reach for the network");
         assertFalse(html.contains("src="), "the page must be one file");
+        assertTrue(html.contains("<body>\n" + VERDICT.html()) && html.contains("too &lt;slow&gt;"));
         assertTrue(html.contains("prefers-color-scheme: dark"));
         assertTrue(html.contains("&lt;fast &amp; loud&gt;") && html.contains("a &lt;reason&gt;"));
-        assertEquals(3, charts(html));
+        assertEquals(4, charts(html));
+    }
+
+    @Test
+    void shouldTakeStageTimesFromTheGrowthOfTheMetrics() {
+        String page = """
+                #_bucket{stage="apply",le="0.001"} 5
+                #_bucket{stage="apply",le="0.004"} N
+                #_bucket{stage="apply",le="+Inf"} N
+                #_sum{stage="apply"} Ne-3
+                #_count{stage="apply"} N
+                """.replace("#", "stele_request_stage_duration_seconds");
+        MetricsPage before = MetricsPage.parse(page.replace("N", "1000"));
+        MetricsPage after = MetricsPage.parse(page.replace("N", "3000"));
+        assertEquals(
+                List.of(new Stage("request: apply", 2000, 1e6, 4e6)),
+                Stage.between(Map.of("a", before), Map.of("a", after, "b", after)));
     }
 
     /** Every chart has a curve, and its places are numbers. */
@@ -137,11 +184,25 @@ class ReportTest {
     @Test
     void shouldDrawARunWithoutASingleSuccess() throws Exception {
         PhaseResult nothing = new PhaseResult(
-                0, 0, Map.of("put", new Histogram(3)), new Histogram(3), List.of(), Map.of("refused", 9L), 0, 0, 0, 5);
-        Summary summary =
-                Summary.of(new Summary.Subject(Scenario.PUT, "stele 1", "", Map.of()), Map.of(), nothing, null);
+                0,
+                0,
+                0,
+                Map.of("put", new Histogram(3)),
+                new Histogram(3),
+                Map.of(),
+                List.of(),
+                Map.of("refused", 9L),
+                new PhaseResult.Counts(0, 0, 0, 0, 5),
+                List.of());
+        Summary summary = Summary.of(
+                new Summary.Subject("put", "stele 1", List.of(), "", Map.of()),
+                Map.of(),
+                nothing,
+                VERDICT,
+                List.of(),
+                null);
         String html = RunPage.html(summary);
-        assertTrue(html.contains("refused") && html.contains("fell behind"));
+        assertTrue(html.contains("refused") && html.contains("never sent"));
         assertEquals(0, charts(html));
     }
 
@@ -155,17 +216,26 @@ class ReportTest {
         assertEquals("throughput 500/s 50/s 10.0 ×", row(text, "throughput"));
         assertEquals("p50 500 ms 2.00 s 0.25 ×", row(text, "p50"));
         assertEquals("errors 0 3", row(text, "errors"));
-        assertEquals(3, charts(comparison.html()));
+        assertEquals(4, charts(comparison.html(VERDICT)));
     }
 
     @Test
     void shouldNameTheOptionsInWhichTwoReportsDiffer() {
         Summary a = summary("stele 1", MS, 2, Map.of());
         assertFalse(new Comparison(a, a).text().contains("They differ"));
-        PhaseResult nothing =
-                new PhaseResult(0, 1, Map.of("put", histogram(1)), new Histogram(3), List.of(), Map.of(), 0, 0, 0, 0);
-        var subject = new Summary.Subject(Scenario.PUT, "stele 1", "", Map.of("clients", "9", "in-flight", "1"));
-        Summary b = Summary.of(subject, a.machine(), nothing, null);
+        PhaseResult nothing = new PhaseResult(
+                0,
+                1,
+                0,
+                Map.of("put", histogram(1)),
+                new Histogram(3),
+                Map.of(),
+                List.of(),
+                Map.of(),
+                new PhaseResult.Counts(0, 0, 0, 0, 0),
+                List.of());
+        var subject = new Summary.Subject("put", "stele 1", List.of(), "", Map.of("clients", "9", "in-flight", "1"));
+        Summary b = Summary.of(subject, a.machine(), nothing, VERDICT, List.of(), null);
         String text = new Comparison(a, b).text();
         assertEquals("clients 1 9", row(text.substring(text.indexOf("They differ")), "clients"));
     }
@@ -189,6 +259,6 @@ class ReportTest {
         assertTrue(text.contains("put-1"), text);
         assertEquals("put-1 stele 500/s 1.00 s 1.98 s 2.00 s 0", row(text, "put-1 stele"));
         assertEquals("put-1 etcd 50/s 10.0 s 19.8 s 20.0 s 10.0 × 0.10 × 0.10 × 0", row(text, "put-1 etcd"));
-        assertEquals(3, charts(suite.html()));
+        assertEquals(4, charts(suite.html()));
     }
 }

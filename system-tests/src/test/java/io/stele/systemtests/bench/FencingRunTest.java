@@ -21,7 +21,8 @@ class FencingRunTest {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             String endpoint = SmallNode.address(server);
             List<Integer> done = new ArrayList<>();
-            FencingResult result = FencingRun.run(new FencingPlan(5, 3, 1, 1), List.of(endpoint), done::add);
+            FencingResult result =
+                    FencingRun.run(new FencingPlan(5, 3, 1, 1), "fencing/", List.of(endpoint), done::add);
             assertEquals(List.of(), result.violations());
             assertEquals(List.of(3, 5), done);
             assertEquals(2, result.pauses());

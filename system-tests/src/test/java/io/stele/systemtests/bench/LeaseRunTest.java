@@ -25,7 +25,7 @@ class LeaseRunTest {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             String endpoint = SmallNode.address(server);
             LeaseResult result = LeaseRun.run(
-                    new LeasePlan(200, 2, 2, 64, 1, 0, 0, ANY_MS),
+                    new LeasePlan("lease/", 1, 200, 2, 2, 64, 1, 0, 0, ANY_MS),
                     "stele",
                     Access.PLAINTEXT,
                     List.of(endpoint),

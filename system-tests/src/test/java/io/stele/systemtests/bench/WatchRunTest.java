@@ -27,7 +27,7 @@ class WatchRunTest {
             List<String> endpoints = List.of(SmallNode.address(server));
             try (Target target = Targets.open("stele", endpoints, Access.PLAINTEXT, 1, 1);
                     Session session = target.connect()) {
-                WatchPlan plan = new WatchPlan(20, 10, 3, 100, 0, 1, 5, 64, 300, 0, 0, 0, 0);
+                WatchPlan plan = new WatchPlan("watch/", 20, 10, 3, 100, 0, 1, 5, 64, 300, 0, 0, 0, 0);
                 WatchResult result = WatchRun.run(
                         plan,
                         "stele",

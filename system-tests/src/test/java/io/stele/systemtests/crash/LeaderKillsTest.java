@@ -27,7 +27,7 @@ class LeaderKillsTest {
     void shouldKeepWatchesAndLeasesCorrectThroughLeaderKills() throws Exception {
         try (LeaderKills cluster = new LeaderKills(3, FLAGS)) {
             assertTrue(cluster.memoryBytes() > 0);
-            WatchPlan plan = new WatchPlan(20, 20, 4, 200, 1, 5, 20, 64, 0, 1, 2, 3, 2);
+            WatchPlan plan = new WatchPlan("watch/", 20, 20, 4, 200, 1, 5, 20, 64, 0, 1, 2, 3, 2);
             WatchResult watched = WatchRun.run(plan, "stele", Access.PLAINTEXT, cluster, cluster::put);
             assertEquals(List.of(), watched.violations());
             assertEquals(0, watched.failedPuts());
@@ -38,7 +38,7 @@ class LeaderKillsTest {
                     + watched.killedPutLatency().getTotalCount();
             assertEquals(watched.puts() - 1, counted, "each put is counted, but for the first probe");
 
-            LeasePlan leases = new LeasePlan(100, 10, 1, 32, 0, 1, 1, 60_000);
+            LeasePlan leases = new LeasePlan("lease/", 1, 100, 10, 1, 32, 0, 1, 1, 60_000);
             LeaseResult kept =
                     LeaseRun.run(leases, "stele", Access.PLAINTEXT, cluster.endpoints(), cluster::killLeader);
             assertEquals(List.of(), kept.violations());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The API server's requests against a real server. */
 @Tag("slow")
 final class KubernetesEndToEndTest {
-    private static final ObjectPlan PLAN = new ObjectPlan("/registry/", 500, 3_000, 2, 16, 50, 1);
+    private static final ObjectPlan PLAN = new ObjectPlan("/registry/", 500, 3_000, 2, 16, 50, 1, 1, true);
 
     private EmbeddedStele server;
     private String endpoint;

@@ -81,20 +81,20 @@ public final class LeaderKills implements WatchedServers, AutoCloseable {
         return gaps.percentileMs(share);
     }
 
-    /** The highest anonymous resident memory of any member. */
+    /** The highest held memory of any member. */
     @Override
     public long memoryBytes() {
         long most = 0;
         for (int i = 0; i < cluster.count(); i++) {
-            most = Math.max(most, anonymousBytes(cluster.node(i)));
+            most = Math.max(most, heldBytes(cluster.node(i)));
         }
         return most;
     }
 
-    /** The anonymous resident memory of a server, or 0 if it is down or the host has no /proc. */
-    static long anonymousBytes(ServerProcess node) {
+    /** The held memory of a server, or 0 if it is down or the host has no /proc. */
+    private static long heldBytes(ServerProcess node) {
         try {
-            return node.anonymousBytes();
+            return node.heldBytes();
         } catch (IOException e) {
             return 0;
         }

@@ -30,8 +30,8 @@ public record RejoinResult(
      *
      * @param startNs until the process served
      * @param ns until the member had caught up
-     * @param leaderBytes the leader's peak anonymous memory
-     * @param memberBytes the restarted member's peak anonymous memory
+     * @param leaderBytes the leader's peak held memory
+     * @param memberBytes the restarted member's peak held memory
      */
     public record Rejoined(long startNs, long ns, long leaderBytes, long memberBytes) {}
 

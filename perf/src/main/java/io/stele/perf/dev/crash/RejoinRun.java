@@ -5,6 +5,7 @@ import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
+import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.process.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -120,20 +121,21 @@ public final class RejoinRun {
     private static RejoinResult.Rejoined rejoin(
             ProcessCluster cluster, SteleClient client, int away, int leader, long beginNs, long startNs) {
         long wanted = revision(client);
-        long leaderBytes = 0;
-        long memberBytes = 0;
-        try (SteleClient ofMember = connect(cluster.endpoint(away))) {
+
+        try (SteleClient ofMember = connect(cluster.endpoint(away));
+                ServerMemory ofLeader = ServerMemory.of(cluster.node(leader).pid());
+                ServerMemory ofAway = ServerMemory.of(cluster.node(away).pid())) {
             while (revision(ofMember) < wanted) {
                 if (System.nanoTime() - beginNs > REJOIN_MAX_NS) {
                     throw new BenchException("the member is not up to date after "
                             + TimeUnit.NANOSECONDS.toMinutes(REJOIN_MAX_NS) + " minutes");
                 }
-                leaderBytes = Math.max(leaderBytes, LeaderKills.anonymousBytes(cluster.node(leader)));
-                memberBytes = Math.max(memberBytes, LeaderKills.anonymousBytes(cluster.node(away)));
+
                 LockSupport.parkNanos(POLL_NS);
             }
+            return new RejoinResult.Rejoined(
+                    startNs, System.nanoTime() - beginNs, ofLeader.heldMax(), ofAway.heldMax());
         }
-        return new RejoinResult.Rejoined(startNs, System.nanoTime() - beginNs, leaderBytes, memberBytes);
     }
 
     private static long revision(SteleClient client) {

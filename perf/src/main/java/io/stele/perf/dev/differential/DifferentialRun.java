@@ -4,10 +4,14 @@ import com.google.protobuf.Message;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
+import io.stele.perf.guard.Territory;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Target;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.Program;
 import io.stele.perf.process.ScratchDirectory;
+import io.stele.perf.target.Targets;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -78,7 +82,7 @@ public final class DifferentialRun {
         }
     }
 
-    /** Compares two running servers, which must be empty. */
+    /** Compares two running servers, which must never have been used. */
     public static DifferentialResult run(DifferentialPlan plan, String stele, String etcd, IntConsumer progress) {
         return run(plan, stele, etcd, progress, false);
     }
@@ -86,6 +90,14 @@ public final class DifferentialRun {
     private static DifferentialResult run(
             DifferentialPlan plan, String stele, String etcd, IntConsumer progress, boolean changesMembers) {
 
+        for (String endpoint : List.of(stele, etcd)) {
+            try (Target target = Targets.open("etcd", List.of(endpoint), Access.PLAINTEXT, 1, 1)) {
+                Territory.requireNew(
+                        target,
+                        "this command deletes and compacts everywhere, so it cannot use " + endpoint
+                                + "; without endpoints it starts its own servers");
+            }
+        }
         try (ServerCalls ours = new ServerCalls(stele);
                 ServerCalls theirs = new ServerCalls(etcd)) {
             return new DifferentialRun(plan, progress, ours, theirs).compareAll(changesMembers);

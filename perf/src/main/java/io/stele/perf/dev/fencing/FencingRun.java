@@ -1,7 +1,6 @@
 package io.stele.perf.dev.fencing;
 
 import io.stele.client.Bytes;
-import io.stele.client.DeleteOptions;
 import io.stele.client.GetResult;
 import io.stele.client.SteleClient;
 import io.stele.client.recipes.LeaseSession;
@@ -49,10 +48,11 @@ public final class FencingRun {
     }
 
     /** Runs the plan in batches, and reports the number of completed runs after each. */
-    public static FencingResult run(FencingPlan plan, List<String> endpointList, Consumer<Integer> onDone)
+    public static FencingResult run(
+            FencingPlan plan, String prefix, List<String> endpointList, Consumer<Integer> onDone)
             throws IOException, InterruptedException {
         String endpoints = String.join(",", endpointList);
-        String prefix = "stele-bench-fencing/" + System.currentTimeMillis() + "/";
+
         try (SteleClient client = FencedKeys.connect(endpoints)) {
             FencingRun run = new FencingRun(plan, endpoints, new FencedKeys(client, prefix));
             for (int first = 0; first < plan.runs(); first += plan.batch()) {
@@ -60,7 +60,7 @@ public final class FencingRun {
                 run.batch(first, count);
                 onDone.accept(first + count);
             }
-            await(client.kv().delete(Bytes.of(prefix), DeleteOptions.DEFAULT.withPrefix()));
+
             return run.result();
         }
     }

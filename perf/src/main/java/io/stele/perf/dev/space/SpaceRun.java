@@ -4,10 +4,11 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.DiskWatch;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.LoadRunner;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Scenario;
 import io.stele.perf.load.Target;
 import io.stele.perf.platform.DirectoryLength;
 import io.stele.perf.report.Figures;
@@ -82,13 +83,13 @@ public final class SpaceRun {
         fill("load");
         for (int i = 1; i <= plan.overwrites(); i++) {
             fill("overwrite " + i);
-            target.compact();
+            target.store().compact();
         }
         KeySpace deleted = keys.allButOneOf(KEPT_OF);
         step(
                 "delete",
                 new Phase(
-                        Scenario.DELETE,
+                        Mix.of(Operation.DELETE),
                         deleted,
                         plan.slots(),
                         deleted.keyCount(),
@@ -97,14 +98,13 @@ public final class SpaceRun {
                         true,
                         false,
                         0,
-                        0,
                         plan.seed()));
         KeySpace kept = keys.oneOf(KEPT_OF);
         if (runner.count(keys) != kept.keyCount()) {
             throw new BenchException(
                     "there are " + runner.count(keys) + " keys after deleting, not " + kept.keyCount());
         }
-        target.compact();
+        target.store().compact();
         return watch(kept);
     }
 
@@ -178,7 +178,16 @@ public final class SpaceRun {
     /** Latency counts from the send, because the pacer's lateness is not the store's. */
     private Histogram aSecondOfPuts(KeySpace kept) throws InterruptedException {
         Phase light = new Phase(
-                Scenario.PUT, kept, LIGHT_SLOTS, 0, SECOND_NS, plan.rate(), false, false, 0, 0, System.nanoTime());
+                Mix.of(Operation.PUT),
+                kept,
+                LIGHT_SLOTS,
+                0,
+                SECOND_NS,
+                plan.rate(),
+                false,
+                false,
+                0,
+                System.nanoTime());
         PhaseResult result = runner.run(light, PhaseListener.NONE);
         if (result.errorCount() > 0) {
             throw new BenchException(

@@ -1,0 +1,148 @@
+package io.stele.perf.answer;
+
+import io.stele.perf.load.Clock;
+import io.stele.perf.load.Completion;
+import io.stele.perf.load.ForwardingSession;
+import io.stele.perf.load.Histograms;
+import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Phase;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.Session;
+import io.stele.perf.load.Store;
+import io.stele.perf.load.Target;
+import io.stele.perf.workload.Workload;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+
+/** A workload's watchers: the time from sending a value to each of its events, and the events that never come. */
+final class EventLag implements AutoCloseable {
+    private static final long CREATED_SECONDS_MAX = 60;
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final Workload.Watchers watchers;
+    private final KeySpace keys;
+    private final Clock clock;
+    private final List<Target> targets = new ArrayList<>();
+    private final List<Session> sessions = new ArrayList<>();
+    private final Map<ByteBuffer, Integer> watchersByKey = new HashMap<>();
+    private volatile Period period;
+    private volatile String lastLoss = "";
+
+    /** The events of the values that were sent since a time. */
+    private record Period(long beginNs, Recorder lags, LongAdder missing) {}
+
+    EventLag(Workload.Watchers watchers, KeySpace keys, Clock clock) {
+        this.watchers = watchers;
+        this.keys = keys;
+        this.clock = clock;
+        reset();
+    }
+
+    /** Call it while no write is under way. */
+    void start(IntFunction<Target> clients) {
+        CompletableFuture<?>[] created = new CompletableFuture<?>[watchers.count()];
+        for (int i = 0; i < created.length; i++) {
+            if (i < watchers.connections()) {
+                targets.add(clients.apply(i));
+                sessions.add(targets.get(i).connect());
+            }
+            byte[] from = keys.from();
+            byte[] to = keys.to();
+            if (i < watchers.ofKey()) {
+                from = keys.newKey();
+                to = new byte[0];
+                keys.number(from, i % keys.keyCount());
+                watchersByKey.merge(ByteBuffer.wrap(from), 1, Integer::sum);
+            }
+            created[i] = sessions.get(i % watchers.connections())
+                    .watch(from, to, this::onEvent, reason -> lastLoss = ": " + reason);
+        }
+        Store.await(CompletableFuture.allOf(created).orTimeout(CREATED_SECONDS_MAX, TimeUnit.SECONDS));
+    }
+
+    private void onEvent(long sentNs) {
+        Period current = period;
+        if (sentNs - current.beginNs >= 0) {
+            current.lags.recordValue(Histograms.clamped(clock.nanoTime() - sentNs));
+            current.missing.decrement();
+        }
+    }
+
+    void reset() {
+        period = new Period(clock.nanoTime(), Histograms.recorder(), new LongAdder());
+    }
+
+    /** Waits for the events of all acknowledged writes. Those that do not come count as failed requests. */
+    PhaseResult addTo(PhaseResult result) {
+        if (watchers.count() == 0) {
+            return result;
+        }
+        long endNs = clock.nanoTime() + Phase.TIMEOUT_NS;
+        while (period.missing.sum() > 0 && clock.nanoTime() < endNs) {
+            clock.parkUntil(clock.nanoTime() + LOOK_NS);
+        }
+        long missing = period.missing.sum();
+        Histogram lags = period.lags.getIntervalHistogram();
+        if (missing <= 0) {
+            return result.withBeside(Workload.WATCH_LANE, lags, Map.of());
+        }
+        lags.recordValueWithCount(Phase.TIMEOUT_NS, missing);
+        return result.withBeside(Workload.WATCH_LANE, lags, Map.of("a watch event did not arrive" + lastLoss, missing));
+    }
+
+    /** Returns a session that writes the time into each value, if there are watchers to read it. */
+    Session stamping(Session session) {
+        if (watchers.count() == 0) {
+            return session;
+        }
+        return new ForwardingSession() {
+            @Override
+            public Session next() {
+                return session;
+            }
+
+            @Override
+            public void put(byte[] key, byte[] values, int offset, int length, Completion completion) {
+                session.put(key, stamped(values, offset, length), 0, length, expecting(key, length, completion));
+            }
+
+            @Override
+            public void txn(byte[] key, byte[] values, int offset, int length, Completion completion) {
+                session.txn(key, stamped(values, offset, length), 0, length, expecting(key, length, completion));
+            }
+        };
+    }
+
+    private byte[] stamped(byte[] values, int offset, int length) {
+        byte[] value = Arrays.copyOfRange(values, offset, offset + length);
+        ByteBuffer.wrap(value).putLong(clock.nanoTime());
+        return value;
+    }
+
+    private Completion expecting(byte[] key, int length, Completion completion) {
+        int events = watchers.ofPrefix() + watchersByKey.getOrDefault(ByteBuffer.wrap(key), 0);
+        LongAdder missing = period.missing;
+        return Completion.of(
+                written -> {
+                    missing.add(written * events);
+                    completion.onSuccess(written, written * length);
+                },
+                completion::onFailure);
+    }
+
+    @Override
+    public void close() {
+        sessions.forEach(Session::close);
+        targets.forEach(Target::close);
+    }
+}

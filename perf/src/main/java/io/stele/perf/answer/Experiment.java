@@ -1,0 +1,267 @@
+package io.stele.perf.answer;
+
+import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Territory;
+import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Clock;
+import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadRunner;
+import io.stele.perf.load.MetricsPage;
+import io.stele.perf.load.Operation;
+import io.stele.perf.load.Permit;
+import io.stele.perf.load.Phase;
+import io.stele.perf.load.PhaseListener;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.Target;
+import io.stele.perf.load.WarmUp;
+import io.stele.perf.report.Figures;
+import io.stele.perf.report.Stage;
+import io.stele.perf.report.Summary;
+import io.stele.perf.workload.Workload;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** One workload on one cluster, from the claim of its prefix to the clean-up. It can be measured many times. */
+public final class Experiment implements AutoCloseable {
+    private static final int LOAD_SLOTS_MAX = 256;
+    private static final int LOAD_BYTES_MAX = 64 << 20;
+
+    /**
+     * Where the keys go.
+     *
+     * @param mayMove whether another prefix will do if this one is in use
+     * @param loads whether missing keys are created before the run
+     * @param runs how many measurements the estimate of the space allows for; 0 for no estimate
+     */
+    public record Placement(String prefix, boolean mayMove, boolean loads, int runs, long seed) {}
+
+    private final Site site;
+    private final Workload workload;
+    private final Placement placement;
+    private final Clock clock;
+    private final Progress progress;
+
+    /** Closed in the reverse order, so the load has stopped when its keys are removed. */
+    private final Deque<Runnable> closings = new ArrayDeque<>();
+
+    private Target target;
+    private String server;
+    private List<String> members;
+    private Territory territory;
+    private String prefix;
+    private KeySpace keys;
+    private LoadRunner runner;
+    private EventLag events;
+    private LeaseKeeper leases;
+    private long seed;
+
+    /** Does nothing until {@link #prepare}. */
+    public Experiment(Site site, Workload workload, Placement placement, Clock clock, Progress progress) {
+        this.site = site;
+        this.workload = workload;
+        this.placement = placement;
+        this.clock = clock;
+        this.progress = progress;
+        seed = placement.seed;
+    }
+
+    /** Connects, claims the prefix, creates the keys, watchers and leases, and warms up. */
+    public void prepare() throws InterruptedException {
+        progress.begin("connecting");
+        target = site.open();
+        closings.push(target::close);
+        server = target.describe();
+        members = members();
+        Permit permit = claim();
+        keys = workload.data().under(prefix, seed);
+        events = new EventLag(workload.watchers(), keys, clock);
+        closings.push(events::close);
+        runner = new LoadRunner(() -> events.stamping(target.connect()), connections(), clock, permit);
+        closings.push(runner::close);
+        runner.connect(keys);
+        load();
+        events.start(number -> site.openAnother(target.protocol(), number));
+        if (workload.leases().count() > 0) {
+            progress.begin("granting leases");
+            leases = new LeaseKeeper(workload.leases(), target, territory, clock);
+            closings.push(leases::close);
+            leases.grantAll();
+        }
+        warmUp(workload.pace().warmUp());
+    }
+
+    private List<String> members() {
+        try {
+            return target.store().members();
+        } catch (BenchException e) {
+            return List.of("unknown: " + e.getMessage());
+        }
+    }
+
+    private int connections() {
+        return Math.min(target.connections(), workload.pace().clients());
+    }
+
+    private boolean loads() {
+        return workload.mix().needsData() && placement.loads;
+    }
+
+    /** A run that writes nothing owns nothing, and may read any prefix. */
+    private Permit claim() {
+        prefix = placement.prefix;
+        if (!loads() && !workload.mix().writes() && workload.leases().count() == 0) {
+            return Permit.UNLIMITED;
+        }
+        KeySpace wanted = workload.data().under(prefix, seed);
+        String shape = KeySpace.shape(wanted.keyLength() - prefix.length()) + "|" + LeaseKeeper.SHAPE;
+        Claim claim = new Claim(
+                prefix,
+                placement.mayMove,
+                shape,
+                workload.leases().count(),
+                placement.runs == 0 ? 0 : estimate(wanted));
+        territory = Territory.claim(target, claim, clock, progress::note);
+        closings.push(territory::close);
+        prefix = territory.prefix();
+        return territory;
+    }
+
+    /** What a closed loop writes in a given time is not known. The guard stops it when its space is used up. */
+    private double estimate(KeySpace wanted) {
+        Phase phase = workload.phase(wanted, workload.pace().rate(), seed);
+        Duration warmUp = workload.pace().warmUp();
+        double operations =
+                placement.runs * known(phase) + (Duration.ZERO.equals(warmUp) ? 0 : known(warmUpOf(phase, warmUp)));
+        int valueSize = workload.data().meanValueSize();
+        return operations * workload.mix().storedBytes(wanted.keyLength(), valueSize)
+                + (loads()
+                        ? (double) wanted.keyCount() * (double) Permit.storedBytes(wanted.keyLength(), valueSize)
+                        : 0)
+                + workload.leases().count() * (double) Permit.storedBytes(wanted.keyLength(), 0);
+    }
+
+    private static double known(Phase phase) {
+        return phase.planned() == Long.MAX_VALUE ? 0 : (double) phase.planned();
+    }
+
+    /** A warm-up writes no more than the measurement's total. */
+    private static Phase warmUpOf(Phase measured, Duration length) {
+        return measured.ending(
+                measured.mix().writes() ? measured.total() : 0,
+                (length == null ? WarmUp.LENGTH_MAX : length).toNanos());
+    }
+
+    private void load() throws InterruptedException {
+        if (loads() && runner.count(keys) != keys.keyCount()) {
+            progress.begin("loading");
+            int slots = Math.min(LOAD_SLOTS_MAX, LOAD_BYTES_MAX / Math.max(1, keys.valueLength()));
+            PhaseResult result = runner.run(Phase.load(keys, slots, seed), progress);
+            if (result.counts().operations() < keys.keyCount()) {
+                throw new BenchException("cannot load the keys: "
+                        + String.join("; ", result.errors().keySet()));
+            }
+        }
+    }
+
+    /** Unmeasured load for so long, or with null until compilation settles. */
+    public void warmUp(Duration length) throws InterruptedException {
+        if (Duration.ZERO.equals(length)) {
+            return;
+        }
+        progress.begin("warming up");
+        Phase phase = warmUpOf(workload.phase(keys, workload.pace().rate(), ~seed), length);
+        if (length == null) {
+            new WarmUp(runner, progress).run(phase);
+        } else {
+            runner.run(phase, progress);
+        }
+    }
+
+    /** Measures at a rate, or with 0 in a closed loop. It begins at the given time, or with null at once. */
+    public PhaseResult measure(long rate, Instant start, PhaseListener listener) throws InterruptedException {
+        if (workload.mix().has(Operation.DELETE)) {
+            load();
+        }
+        events.reset();
+        List<String> invalid = start == null ? List.of() : await(start);
+        if (leases != null) {
+            leases.reset();
+        }
+        progress.begin(workload.name() + " on " + server);
+        PhaseResult result = events.addTo(runner.measure(workload.phase(keys, rate, seed++), progress.and(listener)));
+        progress.end();
+        return (leases == null ? result : leases.addTo(result)).withInvalid(invalid);
+    }
+
+    private List<String> await(Instant start) throws InterruptedException {
+        long leftNs = TimeUnit.MILLISECONDS.toNanos(start.toEpochMilli() - clock.epochMs());
+        if (leftNs < 0) {
+            return List.of("the generator was ready " + Figures.time(-leftNs)
+                    + " after --start-at: allow more time for loading and warming up");
+        }
+        progress.begin("waiting until " + start);
+        for (long startNs = clock.nanoTime() + leftNs; clock.nanoTime() - startNs < 0; clock.parkUntil(startNs)) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+        }
+        return List.of();
+    }
+
+    /** Returns what gives the members' stage times from now until it is called. */
+    public Supplier<List<Stage>> watchStages() {
+        Map<String, MetricsPage> before = target.metrics();
+        return () -> Stage.between(before, target.metrics());
+    }
+
+    public Workload workload() {
+        return workload;
+    }
+
+    /** What a report says about the server and the load. */
+    public Summary.Subject subject(long rate) {
+        Map<String, String> options = new LinkedHashMap<>();
+        options.put("target", target.protocol());
+        options.put("endpoints", String.join(",", site.endpoints()));
+        options.put("security", site.access().toString());
+        options.put("connections", String.valueOf(connections()));
+        options.put("io-threads", String.valueOf(site.ioThreads()));
+        options.putAll(workload.options());
+        options.put("rate", String.valueOf(rate));
+        options.put("key-prefix", prefix);
+        options.put("seed", String.valueOf(placement.seed));
+        return new Summary.Subject(workload.name(), server, members, workload.describe(connections(), rate), options);
+    }
+
+    /** Leaves the keys in the store. */
+    public void keep() {
+        if (territory != null) {
+            territory.keep();
+        }
+    }
+
+    @Override
+    public void close() {
+        progress.begin("cleaning up");
+        closeRest();
+    }
+
+    private void closeRest() {
+        if (closings.isEmpty()) {
+            progress.end();
+            return;
+        }
+        try {
+            closings.pop().run();
+        } finally {
+            closeRest();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.stele.perf.answer;
+
+import io.stele.perf.load.Phase;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.report.Figures;
+import io.stele.perf.report.Verdict;
+import io.stele.perf.workload.Threshold;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Does the cluster carry the load? */
+public final class Judge {
+    private static final String CLOSED_LOOP =
+            "a closed loop sends nothing while it waits, so its percentiles hide how many requests a stall would"
+                    + " have delayed; set a rate to count them";
+
+    private Judge() {}
+
+    /** Failed requests fail a run even if it is invalid. Otherwise an invalid run neither passes nor fails. */
+    public static Verdict of(PhaseResult result, List<Threshold> thresholds) {
+        List<Verdict.Check> checks = new ArrayList<>();
+        thresholds.stream()
+                .filter(each -> each.kind() == Threshold.Kind.ERRORS)
+                .forEach(each -> checks.add(each.check(result)));
+        if (checks.isEmpty()) {
+            checks.add(new Verdict.Check(
+                    "no request fails",
+                    Figures.count(result.errorCount()) + " failed or got no reply",
+                    result.errorCount() == 0));
+        }
+        boolean hasFailed = result.errorCount() > 0 && !checks.stream().allMatch(Verdict.Check::holds);
+        String achieved = Figures.count(result.throughput()) + "/s";
+        if (result.offered() > 0) {
+            checks.add(new Verdict.Check(
+                    "keeps up with " + Figures.count(result.offered()) + "/s", achieved, !result.isBehind()));
+        }
+        thresholds.stream()
+                .filter(each -> each.kind() != Threshold.Kind.ERRORS)
+                .forEach(each -> checks.add(each.check(result)));
+        List<String> notes = new ArrayList<>(result.invalid());
+        if (result.offered() == 0) {
+            notes.add(CLOSED_LOOP);
+        }
+        if (result.errorCount() + result.counts().unsent() > 0) {
+            notes.add("the percentiles count each failed, unanswered or unsent request as at least "
+                    + Figures.time(Phase.TIMEOUT_NS));
+        }
+        if (hasFailed) {
+            return new Verdict(
+                    Verdict.Status.FAIL,
+                    Figures.count(result.errorCount()) + " requests failed or got no reply",
+                    checks,
+                    notes);
+        }
+        if (!result.invalid().isEmpty()) {
+            return new Verdict(Verdict.Status.INVALID, notes.remove(0), checks, notes);
+        }
+        if (result.isBehind()) {
+            return new Verdict(
+                    Verdict.Status.FAIL, "the server fell behind the rate, and carried " + achieved, checks, notes);
+        }
+        String missed = checks.stream()
+                .filter(check -> !check.holds())
+                .map(Verdict.Check::condition)
+                .collect(Collectors.joining(", "));
+        return missed.isEmpty()
+                ? new Verdict(
+                        Verdict.Status.PASS,
+                        "the cluster carried " + achieved + " with a p99 of "
+                                + Figures.time(result.all().getValueAtPercentile(99)),
+                        checks,
+                        notes)
+                : new Verdict(Verdict.Status.FAIL, "the cluster missed " + missed, checks, notes);
+    }
+}

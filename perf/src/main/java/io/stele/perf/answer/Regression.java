@@ -1,0 +1,225 @@
+package io.stele.perf.answer;
+
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.Sample;
+import io.stele.perf.report.Figures;
+import io.stele.perf.report.Summary;
+import io.stele.perf.report.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.commons.math3.distribution.TDistribution;
+import org.apache.commons.math3.stat.StatUtils;
+
+/**
+ * Is the candidate worse than the baseline? A figure has regressed if it is worse by more than the tolerance even at
+ * the kind end of its confidence interval. The interval is Student's, over the logarithms of the samples.
+ */
+public final class Regression {
+    public static final int SAMPLES_MIN = 3;
+    public static final int TOLERANCE_PERCENT_DEFAULT = 10;
+
+    /** One-sided. Three figures together then raise at most three false alarms in 100 without any tolerance. */
+    private static final double CONFIDENCE = 0.99;
+
+    /** The seconds of one run are not independent, so a longer run gets longer samples and not more. */
+    private static final int BATCHES_MAX = 10;
+
+    private static final List<String> LOAD_OPTIONS = List.of(
+            "operations",
+            "rate",
+            "clients",
+            "in-flight",
+            "value-size",
+            "value-size-max",
+            "key-size",
+            "key-space",
+            "distribution",
+            "serializable",
+            "limit",
+            "watchers",
+            "leases");
+
+    /** One side: its samples, and how many of its requests were lost. */
+    private record Side(List<Sample> samples, long lost) {}
+
+    private final double tolerance;
+
+    public Regression(double tolerancePercent) {
+        tolerance = Math.log1p(tolerancePercent / 100);
+    }
+
+    /** Rounds in which two clusters took turns. A round that is invalid on either side is left out. */
+    public Verdict ofRounds(List<PhaseResult> baseline, List<PhaseResult> candidate) {
+        List<Sample> before = new ArrayList<>();
+        List<Sample> after = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
+        for (int i = 0; i < Math.min(baseline.size(), candidate.size()); i++) {
+            List<String> invalid =
+                    baseline.get(i).withInvalid(candidate.get(i).invalid()).invalid();
+            if (invalid.isEmpty()) {
+                before.add(Sample.of(
+                        0, baseline.get(i).throughput(), baseline.get(i).all(), 0));
+                after.add(Sample.of(
+                        0, candidate.get(i).throughput(), candidate.get(i).all(), 0));
+            } else {
+                notes.add("round " + (i + 1) + " is left out: " + invalid.get(0));
+            }
+        }
+        Optional<String> stop = Stream.concat(baseline.stream(), candidate.stream())
+                .filter(PhaseResult::isStopped)
+                .map(result -> result.invalid().get(0))
+                .findFirst();
+        return stop.map(reason -> invalid(reason, notes))
+                .orElseGet(() ->
+                        decide(new Side(before, errors(baseline)), new Side(after, errors(candidate)), true, notes));
+    }
+
+    private static long errors(List<PhaseResult> rounds) {
+        return rounds.stream().mapToLong(PhaseResult::errorCount).sum();
+    }
+
+    /** Saved runs. With enough on both sides each is a sample, and otherwise their parts are. */
+    public Verdict ofRuns(List<Summary> baseline, List<Summary> candidate) {
+        Map<String, String> wanted = baseline.get(0).options();
+        for (Summary run : Stream.concat(baseline.stream(), candidate.stream()).toList()) {
+            List<String> differing = LOAD_OPTIONS.stream()
+                    .filter(name -> wanted.containsKey(name)
+                            && !wanted.get(name).equals(run.options().getOrDefault(name, wanted.get(name))))
+                    .toList();
+            if (!differing.isEmpty()
+                    || !run.lanes().keySet().equals(baseline.get(0).lanes().keySet())) {
+                return invalid(
+                        "the runs had different loads",
+                        differing.stream()
+                                .map(name -> name + ": " + wanted.get(name) + " and "
+                                        + run.options().get(name))
+                                .toList());
+            }
+            if (!run.invalid().isEmpty()) {
+                return invalid("the run of " + run.startedAt() + " is invalid", run.invalid());
+            }
+        }
+        boolean isByRun = Math.min(baseline.size(), candidate.size()) >= SAMPLES_MIN;
+        List<String> notes = isByRun
+                ? List.of()
+                : List.of("the noise is that within the runs; three on each side also show that between runs");
+        return decide(side(baseline, isByRun), side(candidate, isByRun), false, notes);
+    }
+
+    private static Side side(List<Summary> runs, boolean isByRun) {
+        List<Sample> samples = new ArrayList<>();
+        for (Summary run : runs) {
+            samples.addAll(
+                    isByRun
+                            ? List.of(new Sample(
+                                    0,
+                                    run.throughput(),
+                                    run.latency().p50(),
+                                    run.latency().p99(),
+                                    0,
+                                    0))
+                            : batches(run.timeline()));
+        }
+        return new Side(samples, runs.stream().mapToLong(Summary::errorCount).sum());
+    }
+
+    private static List<Sample> batches(List<Sample> seconds) {
+        int count = Math.min(BATCHES_MAX, seconds.size());
+        return IntStream.range(0, count)
+                .mapToObj(i -> seconds.subList(i * seconds.size() / count, (i + 1) * seconds.size() / count))
+                .map(batch -> new Sample(
+                        0,
+                        mean(batch, Sample::throughput),
+                        (long) mean(batch, Sample::p50Ns),
+                        (long) mean(batch, Sample::p99Ns),
+                        0,
+                        0))
+                .toList();
+    }
+
+    private static double mean(List<Sample> samples, ToDoubleFunction<Sample> figure) {
+        return samples.stream().mapToDouble(figure).average().orElseThrow();
+    }
+
+    private Verdict decide(Side before, Side after, boolean isPaired, List<String> notes) {
+        if (before.lost > 0) {
+            return invalid(Figures.count(before.lost) + " requests to the baseline failed", notes);
+        }
+        if (after.lost > 0 || (isSilent(after) && !isSilent(before))) {
+            String what = after.lost > 0
+                    ? Figures.count(after.lost) + " requests to the candidate failed"
+                    : "the candidate stopped answering for a while";
+            return new Verdict(Verdict.Status.FAIL, "regression: " + what, List.of(), notes);
+        }
+        if (isSilent(before)) {
+            return invalid("the baseline answered nothing during a part of its run", notes);
+        }
+        if (Math.min(before.samples.size(), after.samples.size()) < SAMPLES_MIN) {
+            return invalid("the noise needs at least " + SAMPLES_MIN + " valid rounds or seconds", notes);
+        }
+        Map<String, ToDoubleFunction<Sample>> figures =
+                new TreeMap<>(Map.of("rate", Sample::throughput, "p50", Sample::p50Ns, "p99", Sample::p99Ns));
+        List<Verdict.Check> checks = new ArrayList<>();
+        List<String> worse = new ArrayList<>();
+        List<String> allNotes = new ArrayList<>(notes);
+        figures.forEach((name, figure) -> {
+            double[] a =
+                    before.samples.stream().mapToDouble(figure).map(Math::log).toArray();
+            double[] b =
+                    after.samples.stream().mapToDouble(figure).map(Math::log).toArray();
+            double change = StatUtils.mean(b) - StatUtils.mean(a);
+            double margin = margin(a, b, isPaired);
+            double loss = name.equals("rate") ? -change : change;
+            boolean holds = loss - margin <= tolerance;
+            checks.add(new Verdict.Check(
+                    name + " has not regressed",
+                    percent(change) + ", with the noise between " + percent(change - margin) + " and "
+                            + percent(change + margin),
+                    holds));
+            if (!holds) {
+                worse.add(name + " " + percent(change));
+            } else if (loss > tolerance) {
+                allNotes.add(name + " looks worse, but the noise can explain that: measure for longer");
+            }
+        });
+        return worse.isEmpty()
+                ? new Verdict(
+                        Verdict.Status.PASS,
+                        "no regression beyond the noise and the tolerance of " + Math.round(100 * Math.expm1(tolerance))
+                                + " %",
+                        checks,
+                        allNotes)
+                : new Verdict(Verdict.Status.FAIL, "regression: " + String.join(", ", worse), checks, allNotes);
+    }
+
+    private static boolean isSilent(Side side) {
+        return side.samples.stream().anyMatch(sample -> sample.throughput() == 0 || sample.p50Ns() == 0);
+    }
+
+    /** Unpaired samples get the degrees of freedom of the smaller side, which is safe for any two variances. */
+    private static double margin(double[] a, double[] b, boolean isPaired) {
+        double variance = isPaired
+                ? StatUtils.variance(IntStream.range(0, a.length)
+                                .mapToDouble(i -> b[i] - a[i])
+                                .toArray())
+                        / a.length
+                : StatUtils.variance(a) / a.length + StatUtils.variance(b) / b.length;
+        return new TDistribution(Math.min(a.length, b.length) - 1).inverseCumulativeProbability(CONFIDENCE)
+                * Math.sqrt(Math.max(0, variance));
+    }
+
+    private static String percent(double logRatio) {
+        return String.format(Locale.ROOT, "%+d %%", Math.round(100 * Math.expm1(logRatio)));
+    }
+
+    private static Verdict invalid(String reason, List<String> notes) {
+        return new Verdict(Verdict.Status.INVALID, reason, List.of(), notes);
+    }
+}

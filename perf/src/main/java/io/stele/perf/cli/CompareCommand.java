@@ -1,0 +1,178 @@
+package io.stele.perf.cli;
+
+import io.stele.perf.answer.Experiment;
+import io.stele.perf.answer.Regression;
+import io.stele.perf.load.PhaseListener;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.report.Comparison;
+import io.stele.perf.report.Figures;
+import io.stele.perf.report.Findings;
+import io.stele.perf.report.RunPage;
+import io.stele.perf.report.Stage;
+import io.stele.perf.report.Summary;
+import io.stele.perf.report.Verdict;
+import io.stele.perf.workload.Workload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code stele-bench compare}: a candidate against a baseline, as saved runs or as two clusters. */
+@Command(
+        name = "compare",
+        customSynopsis = {
+            "stele-bench compare [OPTIONS] BEFORE[,BEFORE...] AFTER[,AFTER...]",
+            "       stele-bench compare [OPTIONS] WORKLOAD --baseline-context=FILE"
+        },
+        description = {
+            "Did it regress? Compares saved runs, or runs a workload on two clusters in turns.",
+            "The usual connection flags name the candidate, and the --baseline flags the other cluster.",
+            "Exits with 1 for a regression beyond the noise and the tolerance, and with 3 if the runs are invalid."
+        })
+final class CompareCommand extends WorkloadCommand {
+    private static final int ROUNDS_MAX = 100;
+
+    @Parameters(arity = "1..2", paramLabel = "ARGUMENT", description = "Two lists of reports, or one workload.")
+    private List<String> arguments;
+
+    @Option(
+            names = "--tolerance",
+            paramLabel = "PERCENT",
+            description = "By how much a figure may be worse. Default: ${DEFAULT-VALUE}")
+    private double tolerance = Regression.TOLERANCE_PERCENT_DEFAULT;
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Runs on each cluster. Default: ${DEFAULT-VALUE}")
+    private int rounds = 10;
+
+    @Option(names = "--duration", paramLabel = "TIME", description = "Length of each run. Default: ${DEFAULT-VALUE}")
+    private String duration = "3s";
+
+    @Mixin
+    private Baseline baseline;
+
+    /** {@link AccessOptions} reads them by name. */
+    static final class Baseline {
+        @Option(names = "--baseline-context", order = 110, paramLabel = "FILE", description = "The baseline's context.")
+        String context;
+
+        @Option(names = "--baseline-endpoints", order = 111, paramLabel = "HOST:PORT", description = "Its members.")
+        String endpoints;
+
+        @Option(names = "--baseline-cacert", order = 112, paramLabel = "FILE", description = "Its CA bundle.")
+        Path caFile;
+
+        @Option(names = "--baseline-cert", order = 113, paramLabel = "FILE", description = "Its client certificate.")
+        Path certFile;
+
+        @Option(names = "--baseline-key", order = 114, paramLabel = "FILE", description = "That certificate's key.")
+        Path keyFile;
+
+        @Option(names = "--baseline-user", order = 115, paramLabel = "NAME[:PASSWORD]", description = "Its user.")
+        String user;
+
+        @Option(
+                names = "--baseline-password",
+                order = 116,
+                paramLabel = "TEXT",
+                description = "Default: the variable STELE_BENCH_BASELINE_PASSWORD")
+        String password;
+    }
+
+    @Override
+    int run() throws IOException, InterruptedException {
+        require(tolerance >= 0, "--tolerance must not be negative");
+        require(
+                (arguments.size() == 1) == (baseline.context != null || baseline.endpoints != null),
+                "give two reports, or a workload with --baseline-context or --baseline-endpoints");
+        if (arguments.size() == 1) {
+            return compareClusters();
+        }
+        List<Summary> before = read(arguments.get(0));
+        List<Summary> after = read(arguments.get(1));
+        return conclude(
+                before.get(before.size() / 2),
+                after.get(after.size() / 2),
+                new Regression(tolerance).ofRuns(before, after));
+    }
+
+    /** Sorted, because the table and the charts show the middle one. */
+    private static List<Summary> read(String reports) {
+        return Stream.of(reports.split(",", -1))
+                .map(Path::of)
+                .map(Summary::read)
+                .distinct()
+                .sorted(Comparator.comparingLong(run -> run.latency().p50()))
+                .toList();
+    }
+
+    private int compareClusters() throws IOException, InterruptedException {
+        require(
+                rounds >= Regression.SAMPLES_MIN && rounds <= ROUNDS_MAX,
+                "--rounds must be between " + Regression.SAMPLES_MIN + " and " + ROUNDS_MAX);
+        Workload workload = workload(arguments.get(0), file -> file.override("duration", duration));
+        try (Experiment first = experiment(access.other("--baseline-", baseline.context), workload, rounds);
+                Experiment second = experiment(access.connection(), workload, rounds)) {
+            first.prepare();
+            second.prepare();
+            Turns before = new Turns("baseline", first, first.watchStages(), new ArrayList<>());
+            Turns after = new Turns("candidate", second, second.watchStages(), new ArrayList<>());
+            boolean goesOn = true;
+            for (int round = 1; round <= rounds && goesOn; round++) { // a steady drift favours neither
+                goesOn = round % 2 == 1 ? take(before) && take(after) : take(after) && take(before);
+            }
+            Verdict verdict = new Regression(tolerance).ofRounds(before.results, after.results);
+            if (after.results.isEmpty()) {
+                print(ResultText.of(save(before), null));
+                return verdict.exitCode();
+            }
+            return conclude(save(before), save(after), verdict);
+        }
+    }
+
+    private record Turns(String name, Experiment experiment, Supplier<List<Stage>> stages, List<PhaseResult> results) {}
+
+    /** Returns whether the comparison can go on. */
+    private boolean take(Turns turns) throws InterruptedException {
+        PhaseResult result =
+                turns.experiment.measure(turns.experiment.workload().pace().rate(), null, PhaseListener.NONE);
+        turns.results.add(result);
+        print(String.format(
+                Locale.ROOT,
+                "round %2d of %d  %-9s  %9s/s  %s",
+                turns.results.size(),
+                rounds,
+                turns.name,
+                Figures.count(result.throughput()),
+                Findings.times(result.all())));
+        return !result.isStopped();
+    }
+
+    private Summary save(Turns turns) throws IOException {
+        Summary summary = summary(
+                turns.experiment,
+                turns.results.stream().reduce(PhaseResult::then).orElseThrow(),
+                turns.stages.get());
+        if (engine.report != null) {
+            RunPage.write(Files.createDirectories(engine.report.resolve(turns.name)), summary);
+        }
+        return summary;
+    }
+
+    private int conclude(Summary before, Summary after, Verdict verdict) throws IOException {
+        Comparison comparison = new Comparison(before, after);
+        if (engine.report != null) {
+            comparison.write(engine.report, verdict);
+        }
+        print(comparison.text() + "\n" + ResultText.ending(verdict, engine.report));
+        return verdict.exitCode();
+    }
+}

@@ -1,0 +1,83 @@
+package io.stele.perf.cli;
+
+import io.stele.perf.answer.Experiment;
+import io.stele.perf.answer.Judge;
+import io.stele.perf.guard.Claim;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.report.Machine;
+import io.stele.perf.report.Stage;
+import io.stele.perf.report.Summary;
+import io.stele.perf.workload.Workload;
+import io.stele.perf.workload.WorkloadFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** A command that answers a question about a workload file. */
+abstract class WorkloadCommand extends GuardedCommand {
+    static final String WORKLOAD =
+            "A workload file, or an example: configuration, locks, kubernetes, ycsb-a, ycsb-b or ycsb-c.";
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Operations per second, or 0 for a closed loop. Default: the workload's")
+    private String rate;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description = "The limit of outstanding operations. Default: the workload's")
+    private String clients;
+
+    @Option(names = "--warm-up", paramLabel = "TIME", description = "Unmeasured load at first. Default: the workload's")
+    private String warmUp;
+
+    @Option(
+            names = "--key-prefix",
+            paramLabel = "TEXT",
+            description = "The run takes a new prefix below this one. Default: ${DEFAULT-VALUE}")
+    private String parent = "bench/";
+
+    @Mixin
+    EngineOptions engine;
+
+    @Mixin
+    AccessOptions access;
+
+    /** Reads the workload, with these flags and the command's own changes. */
+    final Workload workload(String source, Consumer<WorkloadFile> changes) throws IOException {
+        requirePrefix("--key-prefix", parent);
+        try {
+            WorkloadFile file = WorkloadFile.read(source);
+            file.override("rate", rate);
+            changes.accept(file);
+            file.override("clients", clients);
+            file.override("warm-up", warmUp);
+            Workload workload = file.workload();
+            engine.check(workload);
+            return workload;
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    final Experiment experiment(AccessOptions.Connection cluster, Workload workload, int runs) throws IOException {
+        return engine.experiment(
+                console(), cluster, workload, engine.placement(Claim.newPrefix(parent), true, true, runs));
+    }
+
+    static Summary summary(Experiment experiment, PhaseResult result, List<Stage> stages) {
+        return Summary.of(
+                experiment.subject(result.offered()),
+                Machine.describe(Path.of("")),
+                result,
+                Judge.of(result, experiment.workload().thresholds()),
+                stages,
+                null);
+    }
+}

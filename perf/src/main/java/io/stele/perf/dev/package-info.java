@@ -1,0 +1,2 @@
+/** Checks and microbenchmarks for Stele's developers. */
+package io.stele.perf.dev;

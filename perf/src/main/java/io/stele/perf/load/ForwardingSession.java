@@ -1,0 +1,50 @@
+package io.stele.perf.load;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/** A session that leaves to another whatever it does not do itself. */
+public interface ForwardingSession extends Session {
+    Session next();
+
+    @Override
+    default void get(byte[] key, boolean serializable, Completion completion) {
+        next().get(key, serializable, completion);
+    }
+
+    @Override
+    default void create(byte[] key, long lease, Completion completion) {
+        next().create(key, lease, completion);
+    }
+
+    @Override
+    default void delete(byte[] key, Completion completion) {
+        next().delete(key, completion);
+    }
+
+    @Override
+    default void list(byte[] from, byte[] to, long limit, boolean serializable, Completion completion) {
+        next().list(from, to, limit, serializable, completion);
+    }
+
+    @Override
+    default void count(byte[] from, byte[] to, Completion completion) {
+        next().count(from, to, completion);
+    }
+
+    @Override
+    default void keepAlive(long lease, Completion completion) {
+        next().keepAlive(lease, completion);
+    }
+
+    @Override
+    default CompletableFuture<?> watch(byte[] from, byte[] to, LongConsumer stamps, Consumer<String> onLost) {
+        return next().watch(from, to, stamps, onLost);
+    }
+
+    @Override
+    default void close() {
+        next().close();
+    }
+}

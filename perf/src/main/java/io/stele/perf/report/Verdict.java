@@ -1,0 +1,48 @@
+package io.stele.perf.report;
+
+import java.util.List;
+
+/**
+ * The answer to a command's question.
+ *
+ * @param headline the answer in one sentence
+ * @param notes why it is invalid, and what the figures do not show
+ */
+public record Verdict(Status status, String headline, List<Check> checks, List<String> notes) {
+    /** An invalid measurement says nothing about the server. */
+    public enum Status {
+        PASS,
+        FAIL,
+        INVALID
+    }
+
+    /** One condition, and the figure that decided it. */
+    public record Check(String condition, String measured, boolean holds) {}
+
+    public int exitCode() {
+        return switch (status) {
+            case PASS -> 0;
+            case FAIL -> 1;
+            case INVALID -> 3;
+        };
+    }
+
+    public String text() {
+        StringBuilder text = new StringBuilder(status + "  " + headline + "\n");
+        checks.forEach(check -> text.append(
+                (check.holds ? "  met     " : "  MISSED  ") + check.condition + ": " + check.measured + "\n"));
+        notes.forEach(note -> text.append("  note    " + note + "\n"));
+        return text.toString();
+    }
+
+    String html() {
+        StringBuilder html = new StringBuilder("<section class=\"verdict " + status + "\"><h1><b>" + status + "</b> "
+                + Html.escape(headline) + "</h1>\n<ul>");
+        checks.forEach(check -> html.append("<li>"
+                + (check.holds ? "<b class=\"PASS\">met</b>" : "<b class=\"FAIL\">missed</b>") + "<span>"
+                + Html.escape(check.condition) + "</span><span>" + Html.escape(check.measured) + "</span></li>\n"));
+        html.append("</ul>");
+        notes.forEach(note -> html.append(Html.dim(note)));
+        return html + "</section>\n";
+    }
+}

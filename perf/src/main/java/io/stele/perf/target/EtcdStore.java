@@ -1,0 +1,223 @@
+package io.stele.perf.target;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.stele.gateway.etcdserverpb.AuthGrpc;
+import io.stele.gateway.etcdserverpb.AuthRoleListRequest;
+import io.stele.gateway.etcdserverpb.AuthUserListRequest;
+import io.stele.gateway.etcdserverpb.ClusterGrpc;
+import io.stele.gateway.etcdserverpb.CompactionRequest;
+import io.stele.gateway.etcdserverpb.Compare;
+import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
+import io.stele.gateway.etcdserverpb.LeaseGrpc;
+import io.stele.gateway.etcdserverpb.LeaseLeasesRequest;
+import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.MemberListRequest;
+import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.RangeResponse;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.gateway.etcdserverpb.StatusResponse;
+import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.perf.load.BenchException;
+import io.stele.perf.load.GrpcAnswer;
+import io.stele.perf.load.Phase;
+import io.stele.perf.load.Reason;
+import io.stele.perf.load.Store;
+import io.stele.transport.ApiError;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** The calls around a load, over gRPC. They go to the next endpoint when one does not answer. */
+final class EtcdStore implements Store, AutoCloseable {
+    private final List<String> endpoints;
+    private final Function<String, ManagedChannel> connector;
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private volatile int current;
+
+    EtcdStore(List<String> endpoints, Function<String, ManagedChannel> connector) {
+        this.endpoints = endpoints;
+        this.connector = connector;
+    }
+
+    @Override
+    public List<String> keys(String from, String to, int limit) {
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(bytes(from))
+                .setRangeEnd(bytes(to))
+                .setKeysOnly(true)
+                .setLimit(limit)
+                .build();
+        return call(KVGrpc.getRangeMethod(), request).getKvsList().stream()
+                .map(pair -> pair.getKey().toString(ISO_8859_1))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> value(String key) {
+        return get(key).getKvsList().stream()
+                .findFirst()
+                .map(pair -> pair.getValue().toString(ISO_8859_1));
+    }
+
+    private RangeResponse get(String key) {
+        return call(
+                KVGrpc.getRangeMethod(),
+                RangeRequest.newBuilder().setKey(bytes(key)).build());
+    }
+
+    @Override
+    public void put(String key, String value) {
+        call(
+                KVGrpc.getPutMethod(),
+                PutRequest.newBuilder()
+                        .setKey(bytes(key))
+                        .setValue(bytes(value))
+                        .build());
+    }
+
+    @Override
+    public void putIfEmpty(String key, String to, String value) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        txn.addCompareBuilder()
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setKey(bytes(key))
+                .setRangeEnd(bytes(to))
+                .setCreateRevision(0);
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setValue(bytes(value));
+        call(KVGrpc.getTxnMethod(), txn.build());
+    }
+
+    @Override
+    public void delete(String from, String to) {
+        call(
+                KVGrpc.getDeleteRangeMethod(),
+                DeleteRangeRequest.newBuilder()
+                        .setKey(bytes(from))
+                        .setRangeEnd(bytes(to))
+                        .build());
+    }
+
+    @Override
+    public CompletableFuture<?> grant(long lease, long ttlSeconds) {
+        return start(
+                current,
+                LeaseGrpc.getLeaseGrantMethod(),
+                LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlSeconds).build());
+    }
+
+    @Override
+    public CompletableFuture<?> revoke(long lease) {
+        return unlessMissing(start(
+                current,
+                LeaseGrpc.getLeaseRevokeMethod(),
+                LeaseRevokeRequest.newBuilder().setID(lease).build()));
+    }
+
+    /** Both protocols have the same text for a missing lease. */
+    static <T> CompletableFuture<T> unlessMissing(CompletableFuture<T> revocation) {
+        return revocation.exceptionallyCompose(failure -> Reason.of(failure).contains(ApiError.LEASE_NOT_FOUND.text())
+                ? CompletableFuture.completedFuture(null)
+                : revocation);
+    }
+
+    @Override
+    public List<Long> leases() {
+        return call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
+                .map(lease -> lease.getID())
+                .toList();
+    }
+
+    @Override
+    public boolean isNew() {
+        return revision() <= 1
+                && leases().isEmpty()
+                && call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+                                .getUsersCount()
+                        == 0
+                && call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+                                .getRolesCount()
+                        == 0;
+    }
+
+    @Override
+    public void compact() {
+        call(
+                KVGrpc.getCompactMethod(),
+                CompactionRequest.newBuilder().setRevision(revision()).build());
+    }
+
+    private long revision() {
+        return get("any").getHeader().getRevision();
+    }
+
+    StatusResponse status() {
+        return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    }
+
+    @Override
+    public Space space() {
+        StatusResponse status = status();
+        return new Space(status.getDbSizeInUse(), status.getDbSizeQuota());
+    }
+
+    @Override
+    public List<String> members() {
+        return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .map(each -> Store.member(each.getID(), each.getName(), each.getClientURLsList(), each.getIsLearner()))
+                .sorted()
+                .toList();
+    }
+
+    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+        int first = current;
+        for (int attempt = 0; ; attempt++) {
+            int endpoint = (first + attempt) % endpoints.size();
+            try {
+                R response = Store.await(start(endpoint, method, request));
+                current = endpoint;
+                return response;
+            } catch (BenchException e) {
+                Status.Code code = Status.fromThrowable(e).getCode();
+                if (attempt == endpoints.size() - 1
+                        || (code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private <Q, R> CompletableFuture<R> start(int endpoint, MethodDescriptor<Q, R> method, Q request) {
+        ManagedChannel channel = channels.computeIfAbsent(endpoints.get(endpoint), connector);
+        channel.resetConnectBackoff(); // the member may have come back since the last call
+        GrpcAnswer<R> answer = new GrpcAnswer<>();
+        ClientCalls.asyncUnaryCall(
+                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(Phase.TIMEOUT_NS, TimeUnit.NANOSECONDS)),
+                request,
+                answer);
+        return answer;
+    }
+
+    private static ByteString bytes(String text) {
+        return ByteString.copyFrom(text, ISO_8859_1);
+    }
+
+    @Override
+    public void close() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
+    }
+}

@@ -1,0 +1,105 @@
+package io.stele.perf.target;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.stele.client.Bytes;
+import io.stele.client.Compare;
+import io.stele.client.DeleteOptions;
+import io.stele.client.GetOptions;
+import io.stele.client.Op;
+import io.stele.client.StatusResult;
+import io.stele.client.SteleClient;
+import io.stele.perf.load.Store;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The calls around a load, through the Java client. */
+record SteleStore(SteleClient client) implements Store {
+    @Override
+    public List<String> keys(String from, String to, int limit) {
+        GetOptions options =
+                GetOptions.DEFAULT.withRange(bytes(to)).withKeysOnly().withLimit(limit);
+        return Store.await(client.kv().get(bytes(from), options)).pairs().stream()
+                .map(pair -> text(pair.key()))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> value(String key) {
+        return Store.await(client.kv().get(bytes(key))).findFirst().map(pair -> text(pair.value()));
+    }
+
+    @Override
+    public void put(String key, String value) {
+        Store.await(client.kv().put(bytes(key), bytes(value)));
+    }
+
+    @Override
+    public void putIfEmpty(String key, String to, String value) {
+        Store.await(client.kv()
+                .txn()
+                .when(Compare.absent(bytes(key)).withRange(bytes(to)))
+                .then(Op.put(bytes(key), bytes(value)))
+                .commit());
+    }
+
+    @Override
+    public void delete(String from, String to) {
+        Store.await(client.kv().delete(bytes(from), DeleteOptions.DEFAULT.withRange(bytes(to))));
+    }
+
+    @Override
+    public CompletableFuture<?> grant(long lease, long ttlSeconds) {
+        return client.lease().grant(lease, ttlSeconds);
+    }
+
+    @Override
+    public CompletableFuture<?> revoke(long lease) {
+        return EtcdStore.unlessMissing(client.lease().revoke(lease));
+    }
+
+    @Override
+    public List<Long> leases() {
+        return Store.await(client.lease().list()).leaseIds();
+    }
+
+    @Override
+    public boolean isNew() {
+        return revision() <= 1
+                && leases().isEmpty()
+                && Store.await(client.auth().users()).names().isEmpty()
+                && Store.await(client.auth().roles()).names().isEmpty();
+    }
+
+    @Override
+    public void compact() {
+        Store.await(client.kv().compact(revision(), false));
+    }
+
+    private long revision() {
+        return Store.await(client.kv().get(bytes("any"))).header().revision();
+    }
+
+    @Override
+    public Space space() {
+        StatusResult status = Store.await(client.maintenance().status());
+        return new Space(status.dbLengthInUse(), status.dbQuota());
+    }
+
+    @Override
+    public List<String> members() {
+        return Store.await(client.cluster().membersAsKnown()).members().stream()
+                .map(each -> Store.member(each.id(), each.name(), each.clientUrls(), each.isLearner()))
+                .sorted()
+                .toList();
+    }
+
+    private static Bytes bytes(String text) {
+        return Bytes.of(text.getBytes(ISO_8859_1));
+    }
+
+    private static String text(Bytes bytes) {
+        return new String(bytes.toArray(), ISO_8859_1);
+    }
+}

@@ -1,0 +1,139 @@
+package io.stele.perf.workload;
+
+import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Phase;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * A load and what is expected of it, from a file or from a command such as {@code put}.
+ *
+ * @param listLimit keys per list, or 0 for all
+ */
+public record Workload(
+        String name,
+        Mix mix,
+        Data data,
+        Pace pace,
+        boolean serializable,
+        long listLimit,
+        Watchers watchers,
+        Leases leases,
+        List<Threshold> thresholds) {
+    public static final String WATCH_LANE = "watch";
+    public static final String KEEP_ALIVE_LANE = "keep-alive";
+    public static final int CLIENTS_MAX = 65_536;
+    public static final int OPEN_LOOP_CLIENTS_DEFAULT = 1024;
+    public static final int RATE_MAX = 10_000_000;
+    public static final int VALUE_SIZE_MAX = 64 << 20;
+    public static final long KEYS_MAX = 1_000_000_000_000L;
+
+    /** How an operation chooses its key. */
+    public enum Distribution {
+        UNIFORM,
+        ZIPF,
+        SEQUENTIAL
+    }
+
+    /** The keys and values. */
+    public record Data(long keys, int keySize, Distribution distribution, int valueSize, int valueSizeMax) {
+        /** Keys are longer than wanted where the prefix leaves no room for their number. */
+        public KeySpace under(String prefix, long seed) {
+            KeySpace space = new KeySpace(
+                            prefix, Math.max(keySize, KeySpace.lengthNeeded(prefix, keys)), keys, valueSizeMax, seed)
+                    .withValuesFrom(valueSize);
+            return distribution == Distribution.ZIPF ? space.skewed() : space;
+        }
+
+        /** Each doubling of the size is equally likely. */
+        public int meanValueSize() {
+            return valueSize == valueSizeMax
+                    ? valueSize
+                    : (int) ((valueSizeMax - valueSize) / Math.log((double) valueSizeMax / valueSize));
+        }
+    }
+
+    /**
+     * How fast, and for how long.
+     *
+     * @param rate operations per second, or 0 for a closed loop
+     * @param total operations after which it ends, or 0
+     * @param duration after which it ends, or zero
+     * @param warmUp null to warm up until compilation settles
+     */
+    public record Pace(long rate, int clients, int inFlight, long total, Duration duration, Duration warmUp) {}
+
+    /** Watchers of the whole prefix and of one key each, and the connections that they share. */
+    public record Watchers(int ofPrefix, int ofKey, int connections) {
+        public static final Watchers NONE = new Watchers(0, 0, 1);
+
+        public int count() {
+            return ofPrefix + ofKey;
+        }
+    }
+
+    /** Leases that have one key each, and are kept alive. */
+    public record Leases(int count, long ttlSeconds) {
+        public static final Leases NONE = new Leases(0, 10);
+    }
+
+    public Phase phase(KeySpace keys, long rate, long seed) {
+        return new Phase(
+                mix,
+                keys,
+                pace.clients * pace.inFlight,
+                pace.total,
+                pace.duration.toNanos(),
+                rate,
+                data.distribution == Distribution.SEQUENTIAL,
+                serializable,
+                listLimit,
+                seed);
+    }
+
+    /** The load in words. */
+    public String describe(int connections, long rate) {
+        return pace.clients + (pace.clients == 1 ? " client" : " clients") + " × " + pace.inFlight + " in flight, "
+                + connections + (connections == 1 ? " connection, " : " connections, ")
+                + (rate > 0 ? "open loop at " + rate + "/s, " : "closed loop, ") + data.keys + " keys of "
+                + data.keySize + " B, values of " + data.valueSize
+                + (data.valueSizeMax > data.valueSize ? " to " + data.valueSizeMax : "") + " B"
+                + (mix.operations().size() > 1 ? ", " + mix : "")
+                + (watchers.count() > 0 ? ", " + watchers.count() + " watchers" : "")
+                + (leases.count > 0 ? ", " + leases.count + " leases" : "");
+    }
+
+    /** Every setting, under the name that reports give it. */
+    public Map<String, String> options() {
+        Map<String, String> map = new LinkedHashMap<>();
+        map.put("operations", mix.toString());
+        map.put("clients", String.valueOf(pace.clients));
+        map.put("in-flight", String.valueOf(pace.inFlight));
+        map.put("total", String.valueOf(pace.total));
+        map.put("duration", pace.duration.isZero() ? "" : pace.duration.toMillis() + "ms");
+        map.put("warm-up", pace.warmUp == null ? "until compiled" : pace.warmUp.toMillis() + "ms");
+        map.put("rate", String.valueOf(pace.rate));
+        map.put("value-size", String.valueOf(data.valueSize));
+        map.put("value-size-max", String.valueOf(data.valueSizeMax));
+        map.put("key-size", String.valueOf(data.keySize));
+        map.put("key-space", String.valueOf(data.keys));
+        map.put("distribution", data.distribution.name().toLowerCase(Locale.ROOT));
+        map.put("sequential", String.valueOf(data.distribution == Distribution.SEQUENTIAL));
+        map.put("serializable", String.valueOf(serializable));
+        map.put("limit", String.valueOf(listLimit));
+        map.put(
+                "watchers",
+                watchers.count() == 0
+                        ? ""
+                        : watchers.ofPrefix + " of the prefix, " + watchers.ofKey + " of one key, on "
+                                + watchers.connections + " connections");
+        map.put("leases", leases.count == 0 ? "" : leases.count + " of " + leases.ttlSeconds + " s");
+        map.put("thresholds", thresholds.stream().map(Threshold::text).collect(Collectors.joining("; ")));
+        return map;
+    }
+}

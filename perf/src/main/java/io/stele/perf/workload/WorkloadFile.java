@@ -1,0 +1,184 @@
+package io.stele.perf.workload;
+
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Turns a file and the flags that override it into a workload. A mistake is an {@link IllegalArgumentException}. */
+public final class WorkloadFile {
+    public static final List<String> EXAMPLES =
+            List.of("configuration", "locks", "kubernetes", "ycsb-a", "ycsb-b", "ycsb-c");
+
+    private static final int LENGTH_MAX = 1 << 20;
+    private static final int KEY_SIZE_MAX = 1 << 16;
+    private static final int COMPANIONS_MAX = 1_000_000;
+    private static final int WATCH_CONNECTIONS_MAX = 256;
+    private static final List<String> NAMES = Stream.concat(
+                    Stream.of(Operation.values()).map(each -> "operations." + each.label()),
+                    Stream.of(
+                            "name",
+                            "keys.count",
+                            "keys.size",
+                            "keys.distribution",
+                            "values.size",
+                            "values.size-max",
+                            "rate",
+                            "clients",
+                            "duration",
+                            "warm-up",
+                            "serializable",
+                            "list-limit",
+                            "watchers.prefix",
+                            "watchers.key",
+                            "watchers.connections",
+                            "leases.count",
+                            "leases.ttl",
+                            "thresholds"))
+            .toList();
+
+    private final String source;
+    private final Map<String, Setting> settings;
+    private final List<Setting> thresholds;
+
+    public WorkloadFile(String source, byte[] bytes) {
+        WorkloadText text = new WorkloadText(source, bytes, NAMES);
+        this.source = source;
+        settings = text.settings();
+        thresholds = text.thresholds();
+    }
+
+    /** Reads a file, or else the example of that name. */
+    public static WorkloadFile read(String source) throws IOException {
+        Path path = Path.of(source);
+        if (!Files.exists(path) || Files.isDirectory(path)) {
+            return new WorkloadFile(source, example(source));
+        }
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(LENGTH_MAX + 1);
+            if (bytes.length > LENGTH_MAX) {
+                throw new IllegalArgumentException(source + " is too long for a workload");
+            }
+            return new WorkloadFile(source, bytes);
+        }
+    }
+
+    public static byte[] example(String name) throws IOException {
+        if (!EXAMPLES.contains(name)) {
+            throw new IllegalArgumentException(
+                    "no workload '" + name + "'; the examples are " + String.join(", ", EXAMPLES));
+        }
+        try (InputStream in = WorkloadFile.class.getResourceAsStream(name + ".yaml")) {
+            return in.readAllBytes();
+        }
+    }
+
+    /** Takes the value of the flag of that name instead of the file's, unless it is null. */
+    public void override(String name, String value) {
+        if (value != null) {
+            settings.put(name, new Setting("--" + name, value));
+        }
+    }
+
+    /** Takes these instead of the file's, unless there are none. */
+    public void overrideThresholds(List<Setting> given) {
+        if (!given.isEmpty()) {
+            thresholds.clear();
+            thresholds.addAll(given);
+        }
+    }
+
+    /** Makes a closed loop an open one that starts at this rate. Its clients would limit the rate, so they go. */
+    public void openLoop(long rate) {
+        if (setting("rate", "0").count(0, Workload.RATE_MAX) == 0) {
+            override("rate", String.valueOf(rate));
+            settings.remove("clients");
+        }
+    }
+
+    public Workload workload() {
+        Mix mix = mix();
+        var watchers = new Workload.Watchers(
+                count("watchers.prefix", 0, 0, COMPANIONS_MAX),
+                count("watchers.key", 0, 0, COMPANIONS_MAX),
+                count("watchers.connections", 1, 1, WATCH_CONNECTIONS_MAX));
+        int leasesMin = mix.has(Operation.LOCK) ? 1 : 0;
+        var leases = new Workload.Leases(
+                count("leases.count", leasesMin, leasesMin, COMPANIONS_MAX),
+                setting("leases.ttl", "10s").duration(Duration.ofSeconds(1)).toSeconds());
+        List<String> lanes = new ArrayList<>(mix.lanes());
+        if (watchers.count() > 0) {
+            lanes.add(Workload.WATCH_LANE);
+        }
+        if (leases.count() > 0) {
+            lanes.add(Workload.KEEP_ALIVE_LANE);
+        }
+        return new Workload(
+                setting("name", source.replaceAll(".*/|\\.ya?ml$", "")).text(),
+                mix,
+                data(watchers),
+                pace(),
+                setting("serializable", "false").isTrue(),
+                setting("list-limit", "0").count(0, Workload.KEYS_MAX),
+                watchers,
+                leases,
+                thresholds.stream()
+                        .map(each -> each.parse(text -> Threshold.parse(text, lanes)))
+                        .toList());
+    }
+
+    private Mix mix() {
+        Map<Operation, Double> weights = new EnumMap<>(Operation.class);
+        for (Operation operation : Operation.values()) {
+            weights.put(
+                    operation, setting("operations." + operation.label(), "0").share());
+        }
+        weights.values().removeIf(weight -> weight == 0);
+        if (weights.isEmpty()) {
+            throw setting("operations", "").mistake("needs at least one share, such as 'get: 100'");
+        }
+        return new Mix(weights);
+    }
+
+    private Workload.Data data(Workload.Watchers watchers) {
+        int sizeMin = settings.containsKey("values.size-max") ? 1 : 0;
+        // A watched value carries the time at which it was sent.
+        int size = setting("values.size", "256")
+                .length(watchers.count() > 0 ? Long.BYTES : sizeMin, Workload.VALUE_SIZE_MAX);
+        String distribution = setting("keys.distribution", "uniform").choice(List.of("uniform", "zipf", "sequential"));
+        return new Workload.Data(
+                setting("keys.count", "1000").count(1, Workload.KEYS_MAX),
+                setting("keys.size", "32").length(1, KEY_SIZE_MAX),
+                Workload.Distribution.valueOf(distribution.toUpperCase(Locale.ROOT)),
+                size,
+                setting("values.size-max", String.valueOf(size)).length(size, Workload.VALUE_SIZE_MAX));
+    }
+
+    private Workload.Pace pace() {
+        int rate = count("rate", 0, 0, Workload.RATE_MAX);
+        return new Workload.Pace(
+                rate,
+                count("clients", rate > 0 ? Workload.OPEN_LOOP_CLIENTS_DEFAULT : 1, 1, Workload.CLIENTS_MAX),
+                1,
+                0,
+                setting("duration", "30s").duration(Duration.ofMillis(1)),
+                settings.containsKey("warm-up") ? settings.get("warm-up").duration(Duration.ZERO) : null);
+    }
+
+    private int count(String name, int otherwise, int min, int max) {
+        return (int) setting(name, String.valueOf(otherwise)).count(min, max);
+    }
+
+    private Setting setting(String name, String otherwise) {
+        return settings.getOrDefault(name, new Setting(source + ", line 1: " + name, otherwise));
+    }
+}

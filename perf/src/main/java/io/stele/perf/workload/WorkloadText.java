@@ -1,0 +1,128 @@
+package io.stele.perf.workload;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.ReaderException;
+
+/** The YAML of a workload, as settings that know their lines. A nested name is joined with a dot. */
+final class WorkloadText {
+    private static final String THRESHOLDS = "thresholds";
+
+    private final String source;
+    private final List<String> names;
+    private final Set<String> seen = new HashSet<>();
+    private final Map<String, Setting> settings = new HashMap<>();
+    private final List<Setting> thresholds = new ArrayList<>();
+
+    /** {@code names} are the settings that exist. */
+    WorkloadText(String source, byte[] bytes, List<String> names) {
+        this.source = source;
+        this.names = names;
+        String text = decode(bytes);
+        try {
+            Node root = new Yaml().compose(new StringReader(text));
+            if (root != null) {
+                readSection("", root);
+            }
+        } catch (MarkedYAMLException e) {
+            String context = e.getContextMark() == null
+                    ? ""
+                    : " (" + e.getContext() + " in line " + (e.getContextMark().getLine() + 1) + ")";
+            throw new IllegalArgumentException(place(e.getProblemMark()) + ": " + e.getProblem() + context, e);
+        } catch (ReaderException e) {
+            long line = text.substring(0, text.indexOf(e.getCodePoint()) + 1)
+                    .lines()
+                    .count();
+            throw new IllegalArgumentException(source + ", line " + line + ": " + e.getMessage(), e);
+        } catch (YAMLException e) {
+            throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
+        }
+    }
+
+    Map<String, Setting> settings() {
+        return settings;
+    }
+
+    List<Setting> thresholds() {
+        return thresholds;
+    }
+
+    /** Every setting is ASCII, so a legacy encoding can only spoil a comment or the name. */
+    private static String decode(byte[] bytes) {
+        boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xFE) == 0xFE;
+        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : UTF_8)
+                .replace('\u00A0', ' ')
+                .replaceAll("(?m)\\h+$", "");
+    }
+
+    private void readSection(String section, Node node) {
+        List<String> known = names.stream()
+                .filter(name -> name.startsWith(section))
+                .map(name -> name.substring(section.length()).replaceFirst("\\..*", ""))
+                .distinct()
+                .toList();
+        if (!(node instanceof MappingNode mapping)) {
+            throw mistake(node, "expected lines of 'name: value', with the names " + String.join(", ", known));
+        }
+        for (NodeTuple entry : mapping.getValue()) {
+            Node key = entry.getKeyNode();
+            String word = scalar("a name", key).text().toLowerCase(Locale.ROOT).replace('_', '-');
+            String name = section + word;
+            if (!known.contains(word)) {
+                throw mistake(key, "unknown setting '" + name + "'; expected one of " + String.join(", ", known));
+            }
+            if (!seen.add(name)) {
+                throw mistake(key, name + " is set twice");
+            }
+            Node value = entry.getValueNode();
+            if (value.getTag().equals(Tag.NULL)) {
+                throw mistake(key, name + " has no value");
+            }
+            if (name.equals(THRESHOLDS)) {
+                (value instanceof SequenceNode list ? list.getValue() : List.of(value))
+                        .forEach(each -> thresholds.add(scalar(name, each)));
+            } else if (names.contains(name)) {
+                settings.put(name, scalar(name, value));
+            } else {
+                settings.put(name, new Setting(place(key.getStartMark()) + ": " + name, ""));
+                readSection(name + ".", value);
+            }
+        }
+    }
+
+    private Setting scalar(String name, Node node) {
+        if (node instanceof ScalarNode scalar) {
+            return new Setting(place(node.getStartMark()) + ": " + name, scalar.getValue());
+        }
+        throw mistake(
+                node,
+                name.equals(THRESHOLDS) ? "expected lines such as '- p99 < 20ms'" : name + " takes a single value");
+    }
+
+    private IllegalArgumentException mistake(Node node, String what) {
+        return new IllegalArgumentException(place(node.getStartMark()) + ": " + what);
+    }
+
+    private String place(Mark mark) {
+        return source + ", line " + (mark.getLine() + 1);
+    }
+}

@@ -1,0 +1,2 @@
+/** What to measure: workloads, their files and their thresholds. */
+package io.stele.perf.workload;

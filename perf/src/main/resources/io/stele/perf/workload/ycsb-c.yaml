@@ -1,0 +1,12 @@
+# After YCSB's workload C, read only. A record is one value, which an update replaces.
+operations:
+  get: 100
+keys:
+  count: 1000
+  distribution: zipf
+values:
+  size: 1000
+rate: 1000
+duration: 30s
+thresholds:
+  - p99 < 50ms

@@ -1,0 +1,89 @@
+package io.stele.perf.answer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.perf.load.Access;
+import io.stele.perf.load.FakeStore;
+import io.stele.perf.load.Phase;
+import io.stele.perf.load.PhaseListener;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.Sample;
+import io.stele.perf.load.SimClock;
+import io.stele.perf.report.Verdict;
+import io.stele.perf.workload.Workload;
+import io.stele.perf.workload.WorkloadFile;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Test;
+
+/** Watchers, leases and the start time, on a simulated clock. */
+class ExperimentTest implements Progress {
+    private static final String WORKLOAD = """
+            operations: {put: 1}
+            keys: {count: 10, distribution: sequential}
+            watchers: {prefix: 2, key: 5}
+            leases: {count: 4, ttl: 3}
+            rate: 10
+            duration: 10s
+            warm-up: 1s
+            """;
+
+    private final SimClock clock = new SimClock();
+    private final FakeStore store = new FakeStore(FakeStore.Replies.WITHIN_THE_CALL);
+
+    private PhaseResult runAt(long ms) throws InterruptedException {
+        Site site = new Site(
+                (name, endpoints, access, connections, threads) -> store, "", List.of(), Access.PLAINTEXT, 0, 1);
+        Workload workload = new WorkloadFile("w", WORKLOAD.getBytes(UTF_8)).workload();
+        try (Experiment experiment =
+                new Experiment(site, workload, new Experiment.Placement("p/", false, true, 1, 1), clock, this)) {
+            experiment.prepare();
+            assertEquals(4, store.leases().size());
+            return experiment.measure(10, Instant.ofEpochMilli(SimClock.EPOCH_MS + ms), PhaseListener.NONE);
+        }
+    }
+
+    @Test
+    void shouldStartOnTimeAndCountEveryEventAndKeepAlive() throws InterruptedException {
+        PhaseResult result = runAt(5000);
+        assertEquals(SimClock.EPOCH_MS + 5000, result.startedAtMs());
+        assertEquals(250, result.beside().get("watch").getTotalCount());
+        assertEquals(40, (double) result.beside().get("keep-alive").getTotalCount(), 1);
+        assertEquals(Verdict.Status.PASS, Judge.of(result, List.of()).status());
+        assertEquals(0, store.keyCount() + store.leases().size());
+    }
+
+    @Test
+    void shouldFailForLostEventsAndLeases() throws InterruptedException {
+        clock.at(9950 * SimClock.MS, () -> {
+            store.dropWatches();
+            store.revoke(store.leases().get(0)).join();
+        });
+        Map<String, Long> errors = runAt(5000).errors();
+        assertEquals(125, errors.get("a watch event did not arrive"));
+        assertTrue(errors.containsKey("keep-alive: the lease has expired"), errors.toString());
+    }
+
+    @Test
+    void shouldBeInvalidIfItIsReadyTooLate() throws InterruptedException {
+        assertTrue(runAt(100).invalid().toString().contains("after --start-at"));
+    }
+
+    @Override
+    public void begin(String activity) {}
+
+    @Override
+    public void end() {}
+
+    @Override
+    public void note(String text) {
+        throw new AssertionError(text);
+    }
+
+    @Override
+    public void onSecond(Phase phase, Sample sample, long completed, List<Histogram> lanes) {}
+}

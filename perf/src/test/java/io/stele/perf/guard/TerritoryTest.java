@@ -1,0 +1,129 @@
+package io.stele.perf.guard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Clock;
+import io.stele.perf.load.FakeStore;
+import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadRunner;
+import io.stele.perf.load.Mix;
+import io.stele.perf.load.Operation;
+import io.stele.perf.load.Phase;
+import io.stele.perf.load.PhaseListener;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.SimClock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TerritoryTest {
+    private static final long QUOTA = 200_000_000;
+
+    private final SimClock clock = new SimClock();
+    private final FakeStore store = new FakeStore(clock.server(0, () -> 10 * SimClock.MS));
+
+    private Territory claim(boolean mayMove, double bytes) {
+        store.quota(QUOTA);
+        return Territory.claim(store, new Claim("p/run/", mayMove, "\\d{5}", 2, bytes), clock, note -> {});
+    }
+
+    private List<String> keys() {
+        return store.keys("", "~", Integer.MAX_VALUE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"p/run/", "p/run/00001", "p/run/ÿ"})
+    void shouldRefuseOrAvoidAPrefixInUse(String foreign) {
+        store.put(foreign, "theirs");
+        assertThrows(BenchException.class, () -> claim(false, 0));
+        try (Territory moved = claim(true, 0)) {
+            assertNotEquals("p/run/", moved.prefix());
+        }
+        assertEquals(List.of(), Sweep.clean(store, "p/"));
+        assertEquals(List.of(foreign), keys());
+        assertEquals(Optional.of("theirs"), store.value(foreign));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldRemoveOnlyItsOwnKeysAndLeases(int seed) {
+        Random random = new Random(seed);
+        Set<String> foreign = new TreeSet<>(List.of("p/run", "p/run0"));
+        long neighbour;
+        try (Territory territory = claim(false, 0)) {
+            random.ints(15_000, 10_000, 99_999).forEach(number -> store.put("p/run/" + number, ""));
+            random.ints(50, 0, 99_999).forEach(number -> foreign.add("p/run/" + number + "x"));
+            foreign.forEach(key -> store.put(key, ""));
+            neighbour = territory.lease(1) + 1;
+            LongStream.of(territory.lease(0), territory.lease(1), neighbour)
+                    .forEach(id -> store.grant(id, 9).join());
+        }
+        assertEquals(List.copyOf(foreign), keys());
+        assertEquals(List.of(neighbour), store.leases());
+    }
+
+    @Test
+    void shouldLeaveKeptKeysUntilTheyAreCleaned() {
+        try (Territory fill = claim(true, 0)) {
+            store.put("p/run/00001", "");
+            fill.keep();
+        }
+        try (Territory later = claim(true, 0)) {
+            assertEquals("p/run/", later.prefix());
+        }
+        assertEquals(2, keys().size());
+        assertEquals(List.of("p/run/"), Sweep.clean(store, "p/"));
+        assertEquals(List.of(), keys());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldLeaveNothingOfTwoRunsOnOnePrefix(int firstToEnd) {
+        List<Territory> runs = List.of(claim(false, 0), claim(false, 0));
+        runs.get(firstToEnd).close();
+        store.put("p/run/00001", "");
+        runs.get(1 - firstToEnd).close();
+        assertEquals(List.of(), keys());
+    }
+
+    @Test
+    void shouldWriteNothingIfTheEstimateDoesNotFit() {
+        assertThrows(BenchException.class, () -> claim(false, 0.81 * QUOTA));
+        assertEquals(0, store.space().used());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStopBeforeTheQuotaUnlessTheStoreCompacts(boolean compacts) {
+        Clock.Repetition compactions = clock.every((compacts ? 1 : 999) * SimClock.SECOND, store::compact);
+        Phase puts = new Phase(
+                Mix.of(Operation.PUT),
+                new KeySpace("p/run/", 11, 1, 200_000, 1),
+                1,
+                0,
+                20 * SimClock.SECOND,
+                0,
+                false,
+                false,
+                0,
+                1);
+        try (compactions;
+                Territory territory = claim(false, 0);
+                LoadRunner runner = new LoadRunner(store::connect, 1, clock, territory)) {
+            assertEquals(
+                    compacts ? List.of() : List.of(PhaseResult.OUT_OF_SPACE),
+                    runner.measure(puts, PhaseListener.NONE).invalid());
+            assertTrue(store.space().used() <= QUOTA / 5 * 4);
+        }
+    }
+}
