@@ -5,6 +5,21 @@ page docs/seven-questions.md
 
 page docs/tuning.md
 
+page docs/measure.md
+mkdir old new
+echo 'endpoints: http://127.0.0.1:2379' | tee {old,new}/context >/dev/null
+instead '--duration 30s' '--duration 3s --warm-up 1s'
+instead '--max-rate 50000' '--max-rate 200 --duration 1s --warm-up 1s'
+instead '--context new/context' '--context new/context --rounds 3 --duration 500ms --warm-up 0s'
+instead '+ 60' '+ 20'
+instead '--rate 500' '--rate 100 --duration 3s --warm-up 0s'
+run 'stele-bench example'
+# Each command must reach a verdict. Which one depends on the machine's speed.
+stele-bench() { { command stele-bench "$@" || true; } | grep -E '^(PASS|FAIL|INVALID) '; }
+run_to 'stele-bench clean'
+unset -f stele-bench
+run 'stele-bench clean' 'no run has left anything'
+
 page docs/testing.md
 export STELE_JAVA_OPTS=$given_java_options
 omit '^system-tests/(install-tools|scripts/|run +[^- ])' 'starts the system tests, of which this is one'
