@@ -145,7 +145,9 @@ final class BulkSender {
     /** Follows the data of a duty cycle, and sends a probe if one is due. Returns the time until the next deadline. */
     long endCycle(long nowNs) {
         int spacing = Math.min(window.bytes(), PeerDriver.WINDOW_MAX) / PROBES_PER_WINDOW;
-        if (window.sent() - probedAt >= (probedAt == 0 ? 1 : spacing) || resentAt > probedAt) {
+        // The pace may rest on the round trip to a paused member, so a probe is under way while it holds data back.
+        boolean needsSample = probedAt == 0 || (awaitsCredit && probedAt == window.echoed());
+        if (window.sent() - probedAt >= (needsSample ? 1 : spacing) || resentAt > probedAt) {
             sendProbe(nowNs);
         } else if (probedAt > window.echoed() && nowNs - probedNs >= probeTimeoutNs) {
             sendProbe(nowNs);

@@ -7,6 +7,9 @@ package io.stele.transport.peer;
  * for congestion, and so nearly stops under random loss. Here loss is congestion if the path has a standing queue, or
  * if it exceeds {@link #RANDOM_LOSS_MAX}, as at a policer or a very short queue.
  *
+ * <p>Where probes and data overtake each other, one echo counts too many bytes and another too few. The surplus is
+ * carried forward, so that reordering does not count as loss again and again.
+ *
  * <p>The window grows only while it holds data back: by one datagram per round trip and, while nothing queues, by
  * {@link #GROWTH}. Until the first congestion it doubles instead.
  */
@@ -31,6 +34,9 @@ final class CongestionWindow {
     private double bytes = BYTES_INITIAL;
     private double excessLoss;
     private long receivedBytes;
+
+    /** Bytes that echoes have counted beyond those sent between their probes, and that no later echo has missed. */
+    private long surplus;
 
     // The count of bytes sent: now, at the last echoed probe, when data was last held back, and at the last decrease.
     private long sent;
@@ -76,9 +82,14 @@ final class CongestionWindow {
         }
         boolean wasLimited = limitedAt >= echoed;
         queueDelay.add(roundTripNs, heldNs, wasLimited, nowNs);
-        // The receiver counts from the first probe on, and bytes sent before a decrease say nothing about its effect.
-        if (echoed > 0 && echoed >= decreasedAt) {
-            adjust(sentBefore - echoed, Math.max(0, receivedBefore - receivedBytes), wasLimited, nowNs);
+        if (echoed > 0) { // the receiver counts from the first probe on
+            long offered = sentBefore - echoed;
+            long counted = surplus + Math.max(0, receivedBefore - receivedBytes);
+            long arrived = Math.min(offered, counted);
+            surplus = Math.min(counted - arrived, PeerDriver.WINDOW_MAX); // duplicates must not hide loss for long
+            if (echoed >= decreasedAt) { // bytes sent before a decrease say nothing about its effect
+                adjust(offered, arrived, wasLimited, nowNs);
+            }
         }
         echoed = sentBefore;
         receivedBytes = receivedBefore;
@@ -86,7 +97,7 @@ final class CongestionWindow {
     }
 
     private void adjust(long offered, long arrived, boolean wasLimited, long nowNs) {
-        long lost = offered - arrived; // negative if an earlier probe has overtaken data
+        long lost = offered - arrived;
         excessLoss = Math.max(0, excessLoss + lost - offered * RANDOM_LOSS_MAX);
         if (excessLoss > EXCESS_DATAGRAMS_MAX * datagramLength || (lost > 0 && queueDelay.hasStandingQueue(nowNs))) {
             double kept = Math.max(1 - DECREASE_MAX, (1 - DECREASE) * arrived / offered);
@@ -96,7 +107,7 @@ final class CongestionWindow {
         } else if (wasLimited) {
             double growth = decreasedAt == 0 ? 1 : GROWTH;
             double perByte = datagramLength / bytes + (queueDelay.isLate() ? 0 : growth);
-            bytes = Math.min(BYTES_MAX, bytes + Math.min(offered, arrived) * perByte);
+            bytes = Math.min(BYTES_MAX, bytes + arrived * perByte);
         }
     }
 }

@@ -118,6 +118,46 @@ class BulkSenderTest {
         assertTrue(path.transfer(6 * MIB, stream) < 4);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 500, 1", "1, 10000, 3", "50, 500, 2", "50, 2000, 3"})
+    void shouldNotTakeReorderingForLoss(int roundTripMs, int jitterUs, int secondsMax) {
+        for (int seed = 0; seed < 3; seed++) {
+            SimulatedPath path = new SimulatedPath(seed, 1000, roundTripMs, 2 * MIB);
+            path.jitterNs = jitterUs * 1000L;
+
+            double seconds = path.transfer(10 * MIB, path.new Stream());
+
+            assertTrue(seconds < secondsMax, "seed " + seed + ": " + seconds + " s");
+        }
+    }
+
+    @Test
+    void shouldNotFloodANarrowLinkThatReorders() {
+        for (int seed = 0; seed < 3; seed++) {
+            SimulatedPath path = new SimulatedPath(seed, 20, 50, 128 * 1024);
+            path.jitterNs = 2 * MS;
+
+            path.transfer(6 * MIB, path.new Stream());
+
+            assertTrue(path.offeredBytes < 12 * MIB, "seed " + seed + ": " + path.offeredBytes);
+        }
+    }
+
+    @Test
+    void shouldNotKeepThePaceOfAReceiverThatWasPaused() {
+        SimulatedPath path = new SimulatedPath(1, 1000, 1, MIB);
+        SimulatedPath.Stream stream = path.new Stream();
+        path.readIntervalNs = 8000 * MS;
+        path.transfer(DATAGRAM, stream);
+        path.readIntervalNs = 1;
+        path.transfer(4 * DATAGRAM, stream);
+        path.transfer(DATAGRAM, stream); // the late echo has arrived
+
+        double seconds = path.transfer(MIB, stream);
+
+        assertTrue(seconds < 0.1, seconds + " s");
+    }
+
     private static int pick(Random random, int... values) {
         return values[random.nextInt(values.length)];
     }

@@ -33,6 +33,9 @@ final class SimulatedPath {
     /** The receiving host reads its socket only at this interval. */
     long readIntervalNs = 1;
 
+    /** Each packet takes up to this much longer, so that others overtake it. */
+    long jitterNs;
+
     long offeredBytes;
     long nowNs;
 
@@ -78,6 +81,7 @@ final class SimulatedPath {
         if ((freeNs - nowNs) * bytesPerSecond / 1e9 + length <= queueBytes && random.nextDouble() >= loss) {
             freeNs = Math.max(freeNs, nowNs) + (long) (length * 1e9 / bytesPerSecond);
             long arrivalNs = (isPolicer ? nowNs : freeNs) + roundTripNs / 2;
+            arrivalNs += jitterNs == 0 ? 0 : random.nextLong(jitterNs);
             after(arrivalNs + Math.floorMod(-arrivalNs, readIntervalNs) - nowNs, arrival);
         }
     }
