@@ -9,6 +9,8 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
@@ -17,9 +19,15 @@ public final class PeerDialer {
     /** Allows for one lost SYN, which is sent again after a second. */
     private static final int PROBE_TIMEOUT_MS = 1_800;
 
+    /** Far more than the members' addresses. At the limit all are forgotten, and the next probes find them again. */
+    private static final int FALLBACKS_MAX = 1024;
+
     private final TlsContext tls;
     private final InetAddress localAddress;
     private final SourceAddresses sources;
+
+    /** The hosts that last accepted a connection from the routing table's source, and none from the chosen one. */
+    private final Set<InetAddress> fallbacks = ConcurrentHashMap.newKeySet();
 
     /** For a caller that is no member. {@code tls} is null without a certificate. */
     public PeerDialer(TlsContext tls) {
@@ -60,11 +68,20 @@ public final class PeerDialer {
 
     /** Like {@link #resolveSourceFor}, by the latest lookup. Does not block. */
     InetSocketAddress sourceFor(InetAddress destination) {
-        boolean isIpv6 = destination instanceof Inet6Address;
-        InetAddress source = localAddress != null && (localAddress instanceof Inet6Address) == isIpv6
+        InetAddress source = hasFallenBack(destination) ? null : preferredSource(destination);
+        return source == null
+                ? new InetSocketAddress(destination instanceof Inet6Address ? "::" : "0.0.0.0", 0)
+                : new InetSocketAddress(source, 0);
+    }
+
+    boolean hasFallenBack(InetAddress destination) {
+        return fallbacks.contains(destination);
+    }
+
+    private InetAddress preferredSource(InetAddress destination) {
+        return localAddress != null && (localAddress instanceof Inet6Address) == (destination instanceof Inet6Address)
                 ? localAddress
                 : sources.choose(destination);
-        return source == null ? new InetSocketAddress(isIpv6 ? "::" : "0.0.0.0", 0) : new InetSocketAddress(source, 0);
     }
 
     /** Connects to the first of the URL's addresses that works, with TLS if it is https. Reads time out too. */
@@ -114,14 +131,43 @@ public final class PeerDialer {
         }
     }
 
+    /** The network may drop packets from an address that the host has, such as a floating IP address behind NAT. */
     private Socket connectTcp(InetSocketAddress address, int timeoutMs) throws IOException {
+        sources.resolve();
+        InetAddress source = preferredSource(address.getAddress());
+        try {
+            Socket socket = connectFrom(source, address, timeoutMs);
+            fallbacks.remove(address.getAddress());
+            return socket;
+        } catch (IOException e) {
+            if (source == null || source.equals(localAddress)) {
+                throw e;
+            }
+            return fallBack(address, timeoutMs, e);
+        }
+    }
+
+    private Socket fallBack(InetSocketAddress address, int timeoutMs, IOException failure) throws IOException {
+        try {
+            Socket socket = connectFrom(null, address, timeoutMs);
+            if (fallbacks.size() >= FALLBACKS_MAX) {
+                fallbacks.clear();
+            }
+            fallbacks.add(address.getAddress());
+            return socket;
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+            throw failure;
+        }
+    }
+
+    private static Socket connectFrom(InetAddress source, InetSocketAddress address, int timeoutMs) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(timeoutMs);
-            InetSocketAddress source = resolveSourceFor(address.getAddress());
-            if (!source.getAddress().isAnyLocalAddress()) {
-                socket.bind(source);
+            if (source != null) {
+                socket.bind(new InetSocketAddress(source, 0));
             }
             socket.connect(address, timeoutMs);
             return socket;

@@ -50,6 +50,7 @@ final class PeerRoute {
     private long contestedNs;
     private PeerLocator locator;
     private PeerTarget target;
+    private boolean wasOpenedAsFallback;
     private String trouble = "";
     private String loggedCause = "";
     private long timeoutNs;
@@ -186,7 +187,8 @@ final class PeerRoute {
             logUnreachable(nowNs);
         }
         boolean isClosed = !streams[0].isOpen() || !streams[1].isOpen();
-        if (target != null && ((isClosed && trouble.isEmpty()) || nowNs - dueNs >= 0)) {
+        if (target != null
+                && ((isClosed && trouble.isEmpty()) || nowNs - dueNs >= 0 || hasFallenBack() != wasOpenedAsFallback)) {
             open(nowNs);
         }
     }
@@ -213,7 +215,12 @@ final class PeerRoute {
         target = found;
     }
 
+    private boolean hasFallenBack() {
+        return context.dialer.hasFallenBack(target.address().getAddress());
+    }
+
     private void open(long nowNs) {
+        wasOpenedAsFallback = hasFallenBack();
         try {
             opener.open(streams, target.address());
             trouble = "";
