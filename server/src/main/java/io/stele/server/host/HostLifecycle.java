@@ -155,7 +155,7 @@ public final class HostLifecycle {
     }
 
     private Survey survey() {
-        return new Surveyor(new Roster(members, members.size()), host.config().peerTls()).survey();
+        return new Surveyor(new Roster(members, members.size()), host.config()).survey();
     }
 
     /** The rule's own reasons for waiting name the chart's commands. */

@@ -61,7 +61,7 @@ final class JoinRequests {
             }
             case "probe" -> {
                 checkTicket(request, peerUrl);
-                yield PathCheck.of(peerUrl, host.config().cluster().peerMtu())
+                yield PathCheck.of(peerUrl, host.config().cluster())
                         .toFields()
                         .with("addresses", String.join(",", Preflight.addressesOf(peerUrl.host())));
             }

@@ -7,6 +7,7 @@ import io.stele.server.config.PeerUrls;
 import io.stele.server.join.MemberConnection;
 import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
+import io.stele.server.network.PeerNetwork;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -28,7 +29,9 @@ public final class MemberLists {
 
     /** Asks a peer port, which needs no user. */
     static MemberConnection.MemberList ask(Host host, ListenUrl peerUrl, boolean linearizable) throws IOException {
-        PeerDialer dialer = peerUrl.isTls() ? Surveyor.tlsDialer(host.config().peerTls()) : new PeerDialer(null);
+        PeerDialer dialer = PeerNetwork.newDialer(
+                host.config().cluster(),
+                peerUrl.isTls() ? Surveyor.clientTls(host.config().peerTls()) : null);
         try (MemberConnection member = MemberConnection.open(
                 dialer, new PeerAddress(peerUrl.host(), peerUrl.port(), peerUrl.isTls()), TIMEOUT_MS)) {
             return member.members(linearizable);

@@ -1,12 +1,16 @@
 package io.stele.server.host;
 
 import io.netty.util.NetUtil;
+import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.network.PeerNetwork;
 import io.stele.transport.peer.PathProbe;
+import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.SocketException;
@@ -19,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one host sees of another's peer port. Like replication, it sends from a port that the kernel chooses.
+ * What one host sees of another's peer port. Like replication, it sends from the member's address, and
+ * from a port that the kernel chooses.
  *
  * @param source the address that this host sends from; empty without a route
  * @param wantedMtu the sender's {@code --peer-mtu}
@@ -31,10 +36,18 @@ record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
     private static final int ATTEMPTS = 8;
     private static final int ATTEMPT_MS = 500;
 
-    static PathCheck of(ListenUrl url, int wantedMtu) {
-        boolean isTcpOpen = isOpen(url);
+    static PathCheck of(ListenUrl url, ClusterConfig sender) {
+        InetSocketAddress address = url.address();
+        PeerDialer dialer = PeerNetwork.newDialer(sender, null);
+        return address.isUnresolved()
+                ? new PathCheck("", false, sender.peerMtu(), 0)
+                : of(url, dialer.resolveSourceFor(address.getAddress()), sender.peerMtu());
+    }
+
+    static PathCheck of(ListenUrl url, InetSocketAddress from, int wantedMtu) {
+        boolean isTcpOpen = isOpen(url, from);
         String source = "";
-        try (DatagramSocket socket = new DatagramSocket()) {
+        try (DatagramSocket socket = new DatagramSocket(from)) {
             socket.connect(url.address());
             source = NetUtil.toAddressString(socket.getLocalAddress());
             NetworkInterface link = NetworkInterface.getByInetAddress(socket.getLocalAddress());
@@ -61,7 +74,12 @@ record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
     }
 
     static boolean isOpen(ListenUrl url) {
+        return isOpen(url, new InetSocketAddress(0));
+    }
+
+    private static boolean isOpen(ListenUrl url, InetSocketAddress from) {
         try (Socket socket = new Socket()) {
+            socket.bind(from);
             socket.connect(url.address(), JoinConnection.CONNECT_TIMEOUT_MS);
             return true;
         } catch (IOException e) {

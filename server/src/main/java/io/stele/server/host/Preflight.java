@@ -93,7 +93,7 @@ public final class Preflight {
 
     void checkMember(InitialMember member, String pin, Fields ticket) {
         ListenUrl url = member.peerUrls().get(0);
-        PathCheck outward = PathCheck.of(url, host.config().cluster().peerMtu());
+        PathCheck outward = PathCheck.of(url, host.config().cluster());
         judgePath("this host", member.name(), url, outward);
 
         try (JoinConnection connection = JoinConnection.open(Host.joinUrl(url), pin)) {
@@ -182,15 +182,11 @@ public final class Preflight {
         List<String> addresses = resolvedThere.isEmpty() && !host.peerUrl().isLoopback()
                 ? addressesOf(host.peerUrl().host())
                 : resolvedThere;
-        if (!source.isEmpty()
-                && !addresses.isEmpty()
-                && !host.config().cluster().dialsFromAdvertised()
-                && !addresses.contains(source)) {
+        if (!source.isEmpty() && !addresses.isEmpty() && !addresses.contains(source)) {
             fail(
                     "address",
                     "this host reaches " + member + " from " + source + ", not from "
-                            + host.peerUrl().host() + "; use --address " + source
-                            + ", or --set feature-gates=SetMemberLocalAddr=true");
+                            + host.peerUrl().host() + "; use --address " + source);
         }
     }
 

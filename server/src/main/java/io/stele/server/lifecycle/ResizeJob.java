@@ -93,7 +93,7 @@ public final class ResizeJob {
         if (url == null) {
             return step.reason() + ": no other voter serves with a published client URL";
         }
-        PeerDialer dialer = url.isTls() ? Surveyor.tlsDialer(login.tls()) : new PeerDialer(null);
+        PeerDialer dialer = new PeerDialer(url.isTls() ? Surveyor.clientTls(login.tls()) : null);
         try (MemberConnection member = MemberConnection.open(dialer, Surveyor.address(url), CHANGE_TIMEOUT_MS)) {
             if (member.clusterId() != survey.quorum().clusterId()) {
                 return step.reason() + ": " + url + " leads to another cluster";

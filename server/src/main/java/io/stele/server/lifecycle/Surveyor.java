@@ -2,12 +2,14 @@ package io.stele.server.lifecycle;
 
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerConfig;
 import io.stele.server.join.MemberConnection;
 import io.stele.server.join.MemberConnection.MemberList;
 import io.stele.server.lifecycle.rules.ListedMember;
 import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.Sighting.State;
 import io.stele.server.lifecycle.rules.Survey;
+import io.stele.server.network.PeerNetwork;
 import io.stele.transport.PrintableText;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,17 +48,26 @@ public final class Surveyor {
 
     /** Throws {@link io.stele.transport.tls.TlsException} if a file cannot be used. */
     public Surveyor(Roster roster, TlsSettings peerTls) {
+        this(roster, peerTls, PeerDialer::new);
+    }
+
+    /** On a member's host, with its certificate and from its address. */
+    public Surveyor(Roster roster, ServerConfig member) {
+        this(roster, member.peerTls(), tls -> PeerNetwork.newDialer(member.cluster(), tls));
+    }
+
+    private Surveyor(Roster roster, TlsSettings peerTls, Function<TlsContext, PeerDialer> dialers) {
         this.roster = roster;
         boolean needsTls =
                 roster.pods().stream().anyMatch(pod -> pod.peerUrls().get(0).isTls());
-        dialer = needsTls ? tlsDialer(peerTls) : new PeerDialer(null);
+        dialer = dialers.apply(needsTls ? clientTls(peerTls) : null);
     }
 
-    public static PeerDialer tlsDialer(TlsSettings settings) {
+    public static TlsContext clientTls(TlsSettings settings) {
         NamelessCertificates.install();
         boolean isSelfSigned = settings.autoTls() && settings.certFile() == null;
-        return new PeerDialer(TlsContext.forClient(
-                isSelfSigned ? TlsSettings.builder().insecureSkipVerify(true).build() : settings));
+        return TlsContext.forClient(
+                isSelfSigned ? TlsSettings.builder().insecureSkipVerify(true).build() : settings);
     }
 
     public Roster roster() {

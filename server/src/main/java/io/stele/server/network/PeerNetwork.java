@@ -37,26 +37,27 @@ public final class PeerNetwork implements AutoCloseable {
     /** @param tls null if this member has no peer certificate */
     public PeerNetwork(ServerConfig config, TlsContext tls) {
         this.config = config;
-        ClusterConfig cluster = config.cluster();
-        dialer = new PeerDialer(
+        dialer = newDialer(config.cluster(), tls);
+        InetAddress address = localAddress(config.cluster());
+        if (address != null) {
+            LOG.info("traffic to peers leaves from {}", address.getHostAddress());
+        } else if (config.cluster().dialsFromAdvertised()) {
+            LOG.warn("SetMemberLocalAddr has no effect: --initial-advertise-peer-urls has no IP address but loopback");
+        }
+    }
+
+    /** Connects from the address that the member's peers expect. The commands on its host need that too. */
+    public static PeerDialer newDialer(ClusterConfig cluster, TlsContext tls) {
+        return new PeerDialer(
                 tls,
                 localAddress(cluster),
                 addresses(cluster.advertisePeerUrls()),
                 addresses(cluster.listenPeerUrls()));
     }
 
-    /** As in etcd, the first advertised IP address that is neither loopback nor a wildcard; null for any. */
+    /** As in etcd, the first advertised IP address that is neither loopback nor a wildcard; null without the gate. */
     private static InetAddress localAddress(ClusterConfig cluster) {
-        if (!cluster.dialsFromAdvertised()) {
-            return null;
-        }
-        InetAddress address = PeerDialer.firstRoutable(addresses(cluster.advertisePeerUrls()));
-        if (address == null) {
-            LOG.warn("SetMemberLocalAddr has no effect: --initial-advertise-peer-urls has no IP address but loopback");
-        } else {
-            LOG.info("traffic to peers leaves from {}", address.getHostAddress());
-        }
-        return address;
+        return cluster.dialsFromAdvertised() ? PeerDialer.firstRoutable(addresses(cluster.advertisePeerUrls())) : null;
     }
 
     public PeerDialer dialer() {

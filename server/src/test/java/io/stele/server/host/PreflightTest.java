@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.config.ListenUrl;
 import io.stele.transport.platform.FreePorts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +43,10 @@ class PreflightTest {
         ListenUrl url = new ListenUrl("127.0.0.1", FreePorts.find(1)[0]);
         ProbeResponder responder = new ProbeResponder(url);
         try (responder) {
-            assertEquals(new PathCheck("127.0.0.1", true, 9000, 9000), PathCheck.of(url, 9000));
+            assertEquals(
+                    new PathCheck("127.0.0.1", true, 9000, 9000), PathCheck.of(url, new InetSocketAddress(0), 9000));
         }
-        assertEquals(new PathCheck("127.0.0.1", false, 1280, 0), PathCheck.of(url, 1280));
+        assertEquals(new PathCheck("127.0.0.1", false, 1280, 0), PathCheck.of(url, new InetSocketAddress(0), 1280));
     }
 
     private Preflight badHost(List<String> ignored) {
