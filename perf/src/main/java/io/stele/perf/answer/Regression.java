@@ -3,6 +3,7 @@ package io.stele.perf.answer;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
 import io.stele.perf.report.Figures;
+import io.stele.perf.report.Latency;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.Verdict;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.math3.distribution.TDistribution;
@@ -25,7 +28,7 @@ public final class Regression {
     public static final int SAMPLES_MIN = 3;
     public static final int TOLERANCE_PERCENT_DEFAULT = 10;
 
-    /** One-sided. Three figures together then raise at most three false alarms in 100 without any tolerance. */
+    /** One-sided. Each figure then raises at most one false alarm in 100 without any tolerance. */
     private static final double CONFIDENCE = 0.99;
 
     /** The seconds of one run are not independent, so a longer run gets longer samples and not more. */
@@ -46,8 +49,26 @@ public final class Regression {
             "watchers",
             "leases");
 
-    /** One side: its samples, and how many of its requests were lost. */
-    private record Side(List<Sample> samples, long lost) {}
+    /** One side: its samples, each one's median by lane if that is known, and how many of its requests were lost. */
+    private record Side(List<Sample> samples, List<Map<String, Long>> medians, long lost) {
+        /** Leaves out a lane that some sample has not measured. */
+        Map<String, double[]> logarithms() {
+            Map<String, double[]> figures = new TreeMap<>();
+            figures.put("rate", logarithms(samples, Sample::throughput));
+            figures.put("p50", logarithms(samples, Sample::p50Ns));
+            figures.put("p99", logarithms(samples, Sample::p99Ns));
+            medians.stream()
+                    .limit(1)
+                    .flatMap(first -> first.keySet().stream())
+                    .filter(lane -> medians.stream().allMatch(each -> each.getOrDefault(lane, 0L) > 0))
+                    .forEach(lane -> figures.put(lane + " p50", logarithms(medians, each -> (double) each.get(lane))));
+            return figures;
+        }
+
+        private static <T> double[] logarithms(List<T> all, ToDoubleFunction<T> figure) {
+            return all.stream().mapToDouble(figure).map(Math::log).toArray();
+        }
+    }
 
     private final double tolerance;
 
@@ -57,17 +78,15 @@ public final class Regression {
 
     /** Rounds in which two clusters took turns. A round that is invalid on either side is left out. */
     public Verdict ofRounds(List<PhaseResult> baseline, List<PhaseResult> candidate) {
-        List<Sample> before = new ArrayList<>();
-        List<Sample> after = new ArrayList<>();
+        List<PhaseResult> before = new ArrayList<>();
+        List<PhaseResult> after = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         for (int i = 0; i < Math.min(baseline.size(), candidate.size()); i++) {
             List<String> invalid =
                     baseline.get(i).withInvalid(candidate.get(i).invalid()).invalid();
             if (invalid.isEmpty()) {
-                before.add(Sample.of(
-                        0, baseline.get(i).throughput(), baseline.get(i).all(), 0));
-                after.add(Sample.of(
-                        0, candidate.get(i).throughput(), candidate.get(i).all(), 0));
+                before.add(baseline.get(i));
+                after.add(candidate.get(i));
             } else {
                 notes.add("round " + (i + 1) + " is left out: " + invalid.get(0));
             }
@@ -77,12 +96,25 @@ public final class Regression {
                 .map(result -> result.invalid().get(0))
                 .findFirst();
         return stop.map(reason -> invalid(reason, notes))
-                .orElseGet(() ->
-                        decide(new Side(before, errors(baseline)), new Side(after, errors(candidate)), true, notes));
+                .orElseGet(() -> decide(rounds(before, baseline), rounds(after, candidate), true, notes));
     }
 
-    private static long errors(List<PhaseResult> rounds) {
-        return rounds.stream().mapToLong(PhaseResult::errorCount).sum();
+    private static Side rounds(List<PhaseResult> valid, List<PhaseResult> all) {
+        return new Side(
+                valid.stream()
+                        .map(each -> Sample.of(0, each.throughput(), each.all(), 0))
+                        .toList(),
+                valid.stream()
+                        .map(each -> medians(each.lanes(), each.beside(), times -> times.getValueAtPercentile(50)))
+                        .toList(),
+                all.stream().mapToLong(PhaseResult::errorCount).sum());
+    }
+
+    /** The percentiles of all operations hide a rare one, and include neither watch events nor keep-alives. */
+    private static <T> Map<String, Long> medians(
+            Map<String, T> lanes, Map<String, T> beside, ToLongFunction<T> median) {
+        return Stream.concat(lanes.size() > 1 ? lanes.entrySet().stream() : Stream.empty(), beside.entrySet().stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, lane -> median.applyAsLong(lane.getValue())));
     }
 
     /** Saved runs. With enough on both sides each is a sample, and otherwise their parts are. */
@@ -107,9 +139,15 @@ public final class Regression {
             }
         }
         boolean isByRun = Math.min(baseline.size(), candidate.size()) >= SAMPLES_MIN;
-        List<String> notes = isByRun
-                ? List.of()
-                : List.of("the noise is that within the runs; three on each side also show that between runs");
+        List<String> notes = new ArrayList<>();
+        candidate.stream()
+                .filter(run -> run.verdict() != null && run.verdict().status() == Verdict.Status.FAIL)
+                .forEach(run -> notes.add("the candidate's run of " + run.startedAt() + " failed: "
+                        + run.verdict().headline()));
+        if (!isByRun) {
+            notes.add("the noise is that within the runs; three on each side also show that between runs,"
+                    + " and compare each operation and the watch events");
+        }
         return decide(side(baseline, isByRun), side(candidate, isByRun), false, notes);
     }
 
@@ -127,7 +165,13 @@ public final class Regression {
                                     0))
                             : batches(run.timeline()));
         }
-        return new Side(samples, runs.stream().mapToLong(Summary::errorCount).sum());
+        List<Map<String, Long>> medians = isByRun
+                ? runs.stream()
+                        .map(run -> medians(run.lanes(), run.beside(), Latency::p50))
+                        .toList()
+                : List.of();
+        return new Side(
+                samples, medians, runs.stream().mapToLong(Summary::errorCount).sum());
     }
 
     private static List<Sample> batches(List<Sample> seconds) {
@@ -164,16 +208,14 @@ public final class Regression {
         if (Math.min(before.samples.size(), after.samples.size()) < SAMPLES_MIN) {
             return invalid("the noise needs at least " + SAMPLES_MIN + " valid rounds or seconds", notes);
         }
-        Map<String, ToDoubleFunction<Sample>> figures =
-                new TreeMap<>(Map.of("rate", Sample::throughput, "p50", Sample::p50Ns, "p99", Sample::p99Ns));
+        Map<String, double[]> figures = before.logarithms();
+        Map<String, double[]> later = after.logarithms();
+        figures.keySet().retainAll(later.keySet());
         List<Verdict.Check> checks = new ArrayList<>();
         List<String> worse = new ArrayList<>();
         List<String> allNotes = new ArrayList<>(notes);
-        figures.forEach((name, figure) -> {
-            double[] a =
-                    before.samples.stream().mapToDouble(figure).map(Math::log).toArray();
-            double[] b =
-                    after.samples.stream().mapToDouble(figure).map(Math::log).toArray();
+        figures.forEach((name, a) -> {
+            double[] b = later.get(name);
             double change = StatUtils.mean(b) - StatUtils.mean(a);
             double margin = margin(a, b, isPaired);
             double loss = name.equals("rate") ? -change : change;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.load.FakeStore;
+import io.stele.perf.load.Histograms;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.SimClock;
 import io.stele.perf.report.Summary;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,5 +83,26 @@ class RegressionTest {
     void shouldCompareTwoSavedRuns(long delayMs, long rate, long seconds, long failEvery, Status expected) {
         Verdict verdict = new Regression(10).ofRuns(run(20, 50, 5, 999), run(delayMs, rate, seconds, failEvery));
         assertEquals(expected, verdict.status(), verdict.text());
+    }
+
+    private List<PhaseResult> watched(long lagMs) {
+        Histogram lags = Histograms.empty();
+        lags.recordValue(lagMs * SimClock.MS);
+        return rounds(1, 0).stream()
+                .map(round -> round.withBeside("watch", lags, Map.of()))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, PASS", "13, FAIL"})
+    void shouldCompareTheWatchEventsToo(long lagMs, Status expected) {
+        List<PhaseResult> before = watched(10);
+        List<PhaseResult> after = watched(lagMs);
+        assertEquals(expected, new Regression(10).ofRounds(before, after).status());
+        Verdict saved = new Regression(10)
+                .ofRuns(
+                        before.stream().map(RegressionTest::summary).toList(),
+                        after.stream().map(RegressionTest::summary).toList());
+        assertEquals(expected, saved.status());
     }
 }
