@@ -30,6 +30,9 @@ import java.util.function.Supplier;
 
 /** One workload on one cluster, from the claim of its prefix to the clean-up. It can be measured many times. */
 public final class Experiment implements AutoCloseable {
+    static final String KEYS_MISSING =
+            "keys of the run were missing: another client removed them, or no earlier run had --keep";
+
     private static final int LOAD_SLOTS_MAX = 256;
     private static final int LOAD_BYTES_MAX = 64 << 20;
 
@@ -126,7 +129,9 @@ public final class Experiment implements AutoCloseable {
                 placement.mayMove,
                 shape,
                 workload.leases().count(),
-                placement.runs == 0 ? 0 : estimate(wanted));
+                placement.runs == 0 ? 0 : estimate(wanted),
+                wanted.keyCount(),
+                wanted.keyLength());
         territory = Territory.claim(target, claim, clock, progress::note);
         closings.push(territory::close);
         prefix = territory.prefix();
@@ -197,7 +202,23 @@ public final class Experiment implements AutoCloseable {
         progress.begin(workload.name() + " on " + server);
         PhaseResult result = events.addTo(runner.measure(workload.phase(keys, rate, seed++), progress.and(listener)));
         progress.end();
-        return (leases == null ? result : leases.addTo(result)).withInvalid(invalid);
+        return (leases == null ? result : leases.addTo(result))
+                .withInvalid(invalid)
+                .withInvalid(lostKeys(result) ? List.of(KEYS_MISSING) : List.of());
+    }
+
+    /** Reading a missing key is cheap. A stale member or a taken lock also gives empty replies, hence the count. */
+    private boolean lostKeys(PhaseResult result) {
+        if (!loads()) {
+            return workload.mix().needsData()
+                    && result.counts().empty() > 0
+                    && result.counts().keys() == 0;
+        }
+        return !workload.mix().has(Operation.DELETE)
+                && result.counts().empty() > 0
+                && result.errorCount() == 0
+                && !result.isStopped()
+                && runner.count(keys) < keys.keyCount() + workload.leases().count();
     }
 
     private List<String> await(Instant start) throws InterruptedException {

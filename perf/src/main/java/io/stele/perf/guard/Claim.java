@@ -10,9 +10,15 @@ import java.security.SecureRandom;
  * @param shape a regular expression for what follows the prefix in its keys
  * @param leases how many leases it grants at most
  * @param bytes an estimate of what it adds to the store, as far as that is known beforehand
+ * @param keys how many keys it may create through its permit, each of which the clean-up turns into a tombstone
  */
-public record Claim(String prefix, boolean mayMove, String shape, int leases, double bytes) {
+public record Claim(String prefix, boolean mayMove, String shape, int leases, double bytes, long keys, int keyLength) {
     private static final int NAME_LENGTH = 4;
+
+    /** For a run whose estimate covers all its writes and its clean-up. */
+    public Claim(String prefix, boolean mayMove, String shape, int leases, double bytes) {
+        this(prefix, mayMove, shape, leases, bytes, 0, 0);
+    }
 
     /** A claim to a new prefix below the parent. */
     public static Claim under(String parent, String shape, int leases, double bytes) {
@@ -31,6 +37,6 @@ public record Claim(String prefix, boolean mayMove, String shape, int leases, do
         int start = prefix.lastIndexOf('/', prefix.length() - 2) + 1;
         StringBuilder other = new StringBuilder(prefix.substring(0, start));
         new SecureRandom().ints(prefix.length() - 1L - start, 'a', 'z' + 1).forEach(other::appendCodePoint);
-        return new Claim(other + "/", true, shape, leases, bytes);
+        return new Claim(other + "/", true, shape, leases, bytes, keys, keyLength);
     }
 }

@@ -1,11 +1,14 @@
 package io.stele.perf.guard;
 
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Permit;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.perf.report.Figures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -15,43 +18,64 @@ import java.util.function.Consumer;
  * of older writes with the store's real size, and so also follows other writers and compactions.
  */
 final class QuotaBudget {
+    static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int QUOTA_PERCENT_MAX = 80;
     private static final String QUOTA = "etcd_server_quota_backend_bytes";
+    private static final String FILE = "etcd_mvcc_db_total_size_in_bytes";
     private static final String USED = "etcd_mvcc_db_total_size_in_use_in_bytes";
 
     private final Target target;
+    private final Claim claim;
     private final long quota;
+    private final boolean countsFreePages;
     private final boolean readsStatus;
     private final AtomicLong reserved = new AtomicLong();
     private final LongAdder written = new LongAdder();
+    private final LongAdder writes = new LongAdder();
+
+    /** By how much the largest member exceeded the one that gives the status. Any member raises the alarm. */
+    private final long excess;
 
     /** A store's size lags behind its writes, so it is trusted for those before the previous refresh. */
     private long writtenBefore;
 
+    private long writesBefore;
+    private long refreshedNs;
+    private long reservedAtLook;
     private volatile long limit = Long.MAX_VALUE;
 
-    QuotaBudget(Target target, Consumer<String> notes) {
+    QuotaBudget(Target target, Claim claim, long nowNs, Consumer<String> notes) {
         this.target = target;
+        this.claim = claim;
+        refreshedNs = nowNs;
+        countsFreePages = target.countsFreePages();
         List<Store.Space> known = new ArrayList<>(fromStatus());
-        readsStatus = !known.isEmpty();
+        OptionalLong ofStatus = largest(known);
+        readsStatus = ofStatus.isPresent();
         known.addAll(fromMetrics());
         quota = known.stream()
                 .mapToLong(Store.Space::quota)
                 .filter(bytes -> bytes > 0)
                 .min()
                 .orElse(0);
+        long usedMax = largest(known).orElse(0);
+        excess = usedMax - ofStatus.orElse(usedMax);
         if (quota == 0) {
             notes.accept("the store reports no quota in its status or metrics, so its space does not limit this run");
+        } else {
+            limit = room(usedMax - excess, 0);
         }
-        update(known);
     }
 
     void require(double bytes) {
-        if (bytes > (double) limit) {
+        if (bytes >= (double) limit) { // a full store does not even get the marker
             throw new BenchException("the run would add about " + Figures.bytes(bytes)
                     + " of keys and history, and only " + Figures.bytes(limit) + " are free below " + QUOTA_PERCENT_MAX
                     + " % of the quota of " + Figures.bytes(quota)
-                    + ", so nothing was written: choose a shorter run, fewer keys or smaller values");
+                    + ", so nothing was written: choose a shorter run, fewer keys or smaller values"
+                    + (countsFreePages ? "; etcd also counts free pages, until it is defragmented" : ""));
         }
     }
 
@@ -65,24 +89,43 @@ final class QuotaBudget {
 
     void onWritten(long bytes) {
         written.add(bytes);
+        writes.increment();
     }
 
-    /** While the store does not answer, the limit stays. A run that is not writing sends no request. */
-    void refresh() {
+    /**
+     * Other runs spend the same space, so a run that writes fast also looks after each percent of the quota. While the
+     * store does not answer, the limit stays. A run that is not writing sends no request.
+     */
+    void onTick(long nowNs) {
         long writtenNow = written.sum();
-        if (quota > 0 && reserved.get() > writtenBefore) {
-            update(readsStatus ? fromStatus() : fromMetrics());
+        long writesNow = writes.sum();
+        if (nowNs - refreshedNs >= REFRESH_NS) {
+            if (quota > 0 && reserved.get() > writtenBefore) {
+                look().ifPresent(used -> limit = writtenBefore + room(used, writesBefore));
+            }
+            refreshedNs = nowNs;
+            writtenBefore = writtenNow;
+            writesBefore = writesNow;
+        } else if (quota > 0 && reserved.get() - reservedAtLook > quota / 100) {
+            look().ifPresent(used -> limit = Math.min(limit, written.sum() + room(used, writesNow)));
         }
-        writtenBefore = writtenNow;
     }
 
-    private void update(List<Store.Space> known) {
-        if (quota > 0) {
-            known.stream()
-                    .mapToLong(Store.Space::used)
-                    .max()
-                    .ifPresent(used -> limit = writtenBefore + Math.max(0, quota / 100 * QUOTA_PERCENT_MAX - used));
-        }
+    private OptionalLong look() {
+        reservedAtLook = reserved.get();
+        return largest(readsStatus ? fromStatus() : fromMetrics());
+    }
+
+    private OptionalLong largest(List<Store.Space> known) {
+        return known.stream()
+                .mapToLong(countsFreePages ? Store.Space::fileLength : Store.Space::used)
+                .max();
+    }
+
+    /** The store's size does not show the tombstones that the clean-up will add. */
+    private long room(long used, long writeCount) {
+        long tombstones = Math.min(claim.keys(), writeCount) * Permit.tombstoneBytes(claim.keyLength());
+        return Math.max(0, quota / 100 * QUOTA_PERCENT_MAX - used - excess - tombstones);
     }
 
     private List<Store.Space> fromStatus() {
@@ -96,7 +139,8 @@ final class QuotaBudget {
     private List<Store.Space> fromMetrics() {
         return target.metrics().values().stream()
                 .filter(page -> page.value(USED) > 0)
-                .map(page -> new Store.Space((long) page.value(USED), (long) page.value(QUOTA)))
+                .map(page ->
+                        new Store.Space((long) page.value(USED), (long) page.value(FILE), (long) page.value(QUOTA)))
                 .toList();
     }
 }

@@ -28,8 +28,7 @@ public final class Sweep {
                 keys -> keys.stream()
                         .filter(key -> key.equals(parent) || key.endsWith("/"))
                         .forEach(prefix -> Marker.read(store, prefix).ifPresent(marker -> {
-                            revokeLeases(store, marker);
-                            deleteKeys(store, prefix, marker);
+                            remove(store, prefix, marker);
                             cleaned.add(prefix);
                         })));
         return cleaned;
@@ -50,6 +49,12 @@ public final class Sweep {
                 }
             }
         });
+    }
+
+    /** The marker goes last, so that a later process can finish the work. */
+    static void remove(Store store, String prefix, Marker marker) {
+        revokeLeases(store, marker);
+        deleteKeys(store, prefix, marker);
         if (Marker.read(store, prefix).equals(Optional.of(marker))) {
             store.delete(prefix, after(prefix));
         }

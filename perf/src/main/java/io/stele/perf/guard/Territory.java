@@ -5,7 +5,6 @@ import io.stele.perf.load.Clock;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -35,12 +34,12 @@ public final class Territory implements Permit, AutoCloseable {
         this.marker = marker;
         this.budget = budget;
         this.notes = notes;
-        refreshes = clock.every(TimeUnit.SECONDS.toNanos(1), budget::refresh);
+        refreshes = clock.every(QuotaBudget.TICK_NS, () -> budget.onTick(clock.nanoTime()));
     }
 
     /** Checks the quota and the prefix, and writes nothing if either forbids the run. */
     public static Territory claim(Target target, Claim wanted, Clock clock, Consumer<String> notes) {
-        QuotaBudget budget = new QuotaBudget(target, notes);
+        QuotaBudget budget = new QuotaBudget(target, wanted, clock.nanoTime(), notes);
         budget.require(wanted.bytes());
         Marker marker = Marker.of(wanted);
         Claim claim = wanted;
@@ -67,6 +66,11 @@ public final class Territory implements Permit, AutoCloseable {
             return true;
         }
         if (!claim.mayMove()) {
+            if (found.leases() > 0) { // only its marker names them
+                throw new BenchException("another run has " + claim.prefix()
+                        + ", so nothing was written: if it was killed, stele-bench clean " + claim.prefix()
+                        + " removes what it has left");
+            }
             store.put(claim.prefix(), own.text());
         }
         return !claim.mayMove();
@@ -117,6 +121,8 @@ public final class Territory implements Permit, AutoCloseable {
                 notes.accept("the keys stay for later runs; " + advice);
             } else if (found.equals(marker)) {
                 Sweep.deleteKeys(store, prefix, marker);
+                // A read can overtake the writes that a run has given up, but those deletions have queued behind them.
+                Sweep.remove(store, prefix, marker);
             }
         } catch (BenchException e) {
             throw new BenchException("cannot clean up: " + e.getMessage() + "; " + advice, e);

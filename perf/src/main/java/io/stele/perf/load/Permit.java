@@ -24,6 +24,11 @@ public interface Permit {
      */
     static long storedBytes(int keyLength, int valueLength) {
         long pair = (long) keyLength + valueLength;
-        return pair + Math.min(pair, 4096) + 2L * keyLength + 128;
+        return pair + Math.min(pair, 4096) + tombstoneBytes(keyLength) + 64;
+    }
+
+    /** An estimate of what deleting one key adds to a store. */
+    static long tombstoneBytes(int keyLength) {
+        return 2L * keyLength + 64;
     }
 }

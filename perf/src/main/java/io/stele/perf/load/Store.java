@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionException;
  */
 public interface Store {
     /** In bytes. The quota is 0 if the server reports none. */
-    record Space(long used, long quota) {}
+    record Space(long used, long fileLength, long quota) {}
 
     /** The first keys in {@code [from, to)}. */
     List<String> keys(String from, String to, int limit);

@@ -18,6 +18,11 @@ public interface Target extends AutoCloseable {
 
     Store store();
 
+    /** Whether the quota limits the whole file, as on etcd, and not only the pages in use. */
+    default boolean countsFreePages() {
+        return false;
+    }
+
     /** The metrics of each endpoint that serves them. */
     Map<String, MetricsPage> metrics();
 

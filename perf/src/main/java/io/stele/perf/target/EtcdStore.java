@@ -172,7 +172,7 @@ final class EtcdStore implements Store, AutoCloseable {
     @Override
     public Space space() {
         StatusResponse status = status();
-        return new Space(status.getDbSizeInUse(), status.getDbSizeQuota());
+        return new Space(status.getDbSizeInUse(), status.getDbSize(), status.getDbSizeQuota());
     }
 
     @Override

@@ -88,6 +88,11 @@ final class EtcdTarget implements Target {
     }
 
     @Override
+    public boolean countsFreePages() {
+        return probe.stele().isEmpty();
+    }
+
+    @Override
     public Session connect() {
         return new EtcdSession(channel(endpoints.get(connectionCount++ % endpoints.size())));
     }

@@ -84,7 +84,7 @@ record SteleStore(SteleClient client) implements Store {
     @Override
     public Space space() {
         StatusResult status = Store.await(client.maintenance().status());
-        return new Space(status.dbLengthInUse(), status.dbQuota());
+        return new Space(status.dbLengthInUse(), status.dbLength(), status.dbQuota());
     }
 
     @Override

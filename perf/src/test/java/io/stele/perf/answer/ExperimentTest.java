@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watchers, leases and the start time, on a simulated clock. */
 class ExperimentTest implements Progress {
@@ -36,11 +38,15 @@ class ExperimentTest implements Progress {
     private final FakeStore store = new FakeStore(FakeStore.Replies.WITHIN_THE_CALL);
 
     private PhaseResult runAt(long ms) throws InterruptedException {
+        return runAt(ms, WORKLOAD, true);
+    }
+
+    private PhaseResult runAt(long ms, String text, boolean loads) throws InterruptedException {
         Site site = new Site(
                 (name, endpoints, access, connections, threads) -> store, "", List.of(), Access.PLAINTEXT, 0, 1);
-        Workload workload = new WorkloadFile("w", WORKLOAD.getBytes(UTF_8)).workload();
+        Workload workload = new WorkloadFile("w", text.getBytes(UTF_8)).workload();
         try (Experiment experiment =
-                new Experiment(site, workload, new Experiment.Placement("p/", false, true, 1, 1), clock, this)) {
+                new Experiment(site, workload, new Experiment.Placement("p/", false, loads, 1, 1), clock, this)) {
             experiment.prepare();
             assertEquals(4, store.leases().size());
             return experiment.measure(10, Instant.ofEpochMilli(SimClock.EPOCH_MS + ms), PhaseListener.NONE);
@@ -71,6 +77,15 @@ class ExperimentTest implements Progress {
     @Test
     void shouldBeInvalidIfItIsReadyTooLate() throws InterruptedException {
         assertTrue(runAt(100).invalid().toString().contains("after --start-at"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldBeInvalidIfItsKeysAreMissing(boolean loads) throws InterruptedException {
+        clock.at(7 * SimClock.SECOND, () -> store.delete("p/0", "p/1"));
+        assertEquals(
+                List.of(Experiment.KEYS_MISSING),
+                runAt(5000, WORKLOAD.replace("put", "get"), loads).invalid());
     }
 
     @Override

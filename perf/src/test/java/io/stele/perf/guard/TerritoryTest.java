@@ -89,7 +89,7 @@ class TerritoryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shouldLeaveNothingOfTwoRunsOnOnePrefix(int firstToEnd) {
-        List<Territory> runs = List.of(claim(false, 0), claim(false, 0));
+        List<Territory> runs = List.of(claimKeys(QUOTA, 5), claimKeys(QUOTA, 5));
         runs.get(firstToEnd).close();
         store.put("p/run/00001", "");
         runs.get(1 - firstToEnd).close();
@@ -125,5 +125,73 @@ class TerritoryTest {
                     runner.measure(puts, PhaseListener.NONE).invalid());
             assertTrue(store.space().used() <= QUOTA / 5 * 4);
         }
+    }
+
+    private Territory claimKeys(long quota, int digits) {
+        store.quota(quota);
+        Claim claim = new Claim("p/run/", false, KeySpace.shape(digits), 0, 0, 99_999, 6 + digits);
+        return Territory.claim(store, claim, clock, note -> {});
+    }
+
+    /** Puts 100 new keys a second until the guard stops it, and cleans up. */
+    private void fill(long quota, int digits, int valueLength) {
+        Phase puts = Phase.load(new KeySpace("p/run/", 6 + digits, 99_999, valueLength, 1), 1, 1);
+        try (Territory territory = claimKeys(quota, digits);
+                LoadRunner runner = new LoadRunner(store::connect, 1, clock, territory)) {
+            assertEquals(
+                    List.of(PhaseResult.OUT_OF_SPACE),
+                    runner.measure(puts, PhaseListener.NONE).invalid());
+        }
+    }
+
+    @Test
+    void shouldLeaveRoomForTheTombstonesOfItsCleanUp() {
+        fill(4_000_000, 1000, 8);
+        assertTrue(store.space().used() <= 3_200_000, store.space().toString());
+    }
+
+    @Test
+    void shouldCountFreePagesWhereTheQuotaDoes() {
+        store.fragment(2_000_000);
+        fill(4_000_000, 5, 5000);
+        assertTrue(store.space().fileLength() <= 3_200_000, store.space().toString());
+    }
+
+    @Test
+    void shouldStopBeforeTheQuotaOfTheLargestMember() {
+        store.publish("etcd_mvcc_db_total_size_in_use_in_bytes 2000000");
+        fill(4_000_000, 5, 2000);
+        assertTrue(store.space().used() <= 1_200_000, store.space().toString());
+    }
+
+    @Test
+    void shouldNoticeOtherWritersWithinASecond() {
+        clock.at(100 * SimClock.MS, () -> store.put("other", "x".repeat(2_000_000)));
+        fill(4_000_000, 5, 50_000);
+        assertTrue(store.space().used() <= 3_200_000, store.space().toString());
+    }
+
+    @Test
+    void shouldRemoveAWriteThatWasStillUnderWay() {
+        try (Territory territory = claim(false, 0)) {
+            store.put(territory.prefix() + "00002", "");
+            store.putLate(territory.prefix() + "00001");
+        }
+        assertEquals(List.of(), keys());
+    }
+
+    @Test
+    void shouldNotForgetTheLeasesOfAKilledRun() {
+        store.grant(claim(false, 0).lease(0), 3600).join();
+        assertThrows(BenchException.class, () -> claim(false, 0));
+        Sweep.clean(store, "p/run/");
+        assertEquals(List.of(), store.leases());
+    }
+
+    @Test
+    void shouldWriteNothingToAFullStore() {
+        store.fragment(QUOTA);
+        assertThrows(BenchException.class, () -> claim(false, 0));
+        assertEquals(0, store.space().used());
     }
 }

@@ -36,6 +36,9 @@ public final class FakeStore implements Target, Store {
     private final List<BiConsumer<byte[], byte[]>> watches = new ArrayList<>();
     private volatile long failEvery = Long.MAX_VALUE;
     private long used;
+    private long freeBytes;
+    private Map<String, MetricsPage> metrics = Map.of();
+    private String lateKey;
     private long quota = 1L << 50;
     private int openSessions;
     private int compactions;
@@ -55,6 +58,25 @@ public final class FakeStore implements Target, Store {
 
     public synchronized void quota(long bytes) {
         quota = bytes;
+    }
+
+    /** Free pages that count against the quota, as on etcd. */
+    public synchronized void fragment(long bytes) {
+        freeBytes = bytes;
+    }
+
+    @Override
+    public synchronized boolean countsFreePages() {
+        return freeBytes > 0;
+    }
+
+    public void publish(String page) {
+        metrics = Map.of("m2", MetricsPage.parse(page));
+    }
+
+    /** A put that reads overtake, and that is applied before the next deletion of a range. */
+    public synchronized void putLate(String key) {
+        lateKey = key;
     }
 
     public synchronized void dropWatches() {
@@ -88,7 +110,7 @@ public final class FakeStore implements Target, Store {
 
     @Override
     public Map<String, MetricsPage> metrics() {
-        return Map.of();
+        return metrics;
     }
 
     @Override
@@ -118,6 +140,11 @@ public final class FakeStore implements Target, Store {
 
     @Override
     public synchronized void delete(String from, String to) {
+        if (lateKey != null) {
+            put(lateKey, "");
+            lateKey = null;
+        }
+        entries.subMap(bytes(from), bytes(to)).keySet().forEach(key -> used += key.length);
         entries.subMap(bytes(from), bytes(to)).clear();
     }
 
@@ -143,7 +170,7 @@ public final class FakeStore implements Target, Store {
 
     @Override
     public synchronized Space space() {
-        return new Space(used, quota);
+        return new Space(used, used + freeBytes, quota);
     }
 
     @Override
