@@ -205,7 +205,7 @@ stele_find_archive() {
         if [[ $stele_root/$other/target/classpath.txt -nt $archive ]]; then rm -f "$archive" 2>/dev/null || true; fi
     done
     if [[ ! -f $archive ]]; then
-        mkdir -p "${archive%/*}" 2>/dev/null && [[ -w ${archive%/*} ]] || return 0
+        (umask 022 && mkdir -p "${archive%/*}") 2>/dev/null && [[ -w ${archive%/*} ]] || return 0
         # Only on a terminal: otherwise standard error may be a log that is parsed.
         if [[ -t 2 ]]; then echo "stele: creating the class data archive for faster starts…" >&2; fi
         # Remove the temporary archives of killed training runs.
@@ -216,7 +216,7 @@ stele_find_archive() {
         if "$stele_java" -XX:ArchiveClassesAtExit="$partial" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
             ${boot_flag:+"$boot_flag"} -cp "$classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
             [[ -s $partial ]]; then
-            mv -f "$partial" "$archive" || true
+            chmod a+r "$partial" && mv -f "$partial" "$archive" || true # the service has another user
         fi
         rm -f "$partial"
     fi

@@ -45,7 +45,7 @@ run_container() {
 # Until systemd is the child of systemd-nspawn, that child may still see this machine's root.
 has_booted() {
     local child
-    child=$(xargs <"/proc/${pid[$1]}/task/${pid[$1]}/children")
+    child=$(xargs <"/proc/${pid[$1-console]}/task/${pid[$1-console]}/children")
     [[ $(cat "/proc/$child/comm") == systemd && /proc/$child/root -ef /run/disks/$1/root ]] || return
     booted[$1]=$child
     on "$1" systemctl is-active basic.target
@@ -55,7 +55,7 @@ boot() {
     local name
     for name; do
         mount -t overlay overlay "/run/disks/$name/root/usr" -o "lowerdir=/usr,upperdir=/run/disks/$name/upper,workdir=/run/disks/$name/work"
-        spawn "$name" run_container "$name"
+        spawn "$name-console" run_container "$name"
     done
     for name; do eventually "$name boots" has_booted "$name"; done
 }
@@ -71,7 +71,7 @@ power_off() {
         on "$name" journalctl --unit stele --output cat >>"$work/$name.log" || true
         kill -KILL "${booted[$name]}"
         unset "booted[$name]"
-        await_exit "$name" || true
+        await_exit "$name-console" || true
         umount "/run/disks/$name/root/usr"
     done
 }

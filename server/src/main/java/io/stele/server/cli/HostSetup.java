@@ -150,7 +150,7 @@ final class HostSetup {
             boolean isOwn = present != null
                     && present.directory() != null
                     && present.dataDirectories().contains(directory);
-            if (!planned.hasData() && !isOwn && !Convergence.isUnused(directory)) {
+            if (!planned.hasData() && !isOwn && !Convergence.isUnused(directory, planned)) {
                 throw new ConfigException(directory + " is not empty; choose a directory for the member alone");
             }
         }
@@ -161,7 +161,7 @@ final class HostSetup {
     Host planSameMember() throws IOException {
         Host planned = applyFlags();
         for (Path directory : planned.dataDirectories()) {
-            boolean lacksData = !planned.hasData() || Convergence.isUnused(directory);
+            boolean lacksData = !planned.hasData() || Convergence.isUnused(directory, planned);
             if (present.hasData() && !present.dataDirectories().contains(directory) && lacksData) {
                 throw new ConfigException("the member's data is in " + present.dataDirectories()
                         + "; stop it, move its files to " + directory + ", and run the command again");

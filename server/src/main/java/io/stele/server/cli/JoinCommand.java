@@ -82,7 +82,7 @@ final class JoinCommand implements Callable<Integer> {
             return false;
         }
         setup.file().convergence(present).credentials(false);
-        return JoinClient.isMember(token, present);
+        return JoinClient.isMember(token, present, setsAside);
     }
 
     private Host join(JoinToken token, Host present) throws IOException, InterruptedException {

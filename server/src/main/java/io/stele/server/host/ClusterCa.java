@@ -144,8 +144,18 @@ public final class ClusterCa {
         throw new TlsException(keyFile + " belongs to no certificate in " + bundle);
     }
 
+    /** With the CAs above it, because strict clients want a path to a root. */
     Authority authority() {
-        return new Authority(pem(certificate), pem(key));
+        List<X509Certificate> bundle = Pem.certificates(directory.caCertificate());
+        List<X509Certificate> chain = new ArrayList<>(List.of(certificate));
+        for (int i = 0; i < chain.size(); i++) {
+            for (X509Certificate issuer : bundle) {
+                if (!chain.contains(issuer) && isSignedBy(chain.get(i), issuer)) {
+                    chain.add(issuer);
+                }
+            }
+        }
+        return new Authority(pem(chain), pem(key));
     }
 
     /** The SHA-256 of a CA's public key, as in RFC 7469. */

@@ -1,8 +1,11 @@
 package io.stele.server.host;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.stele.server.config.ConfigText;
 import io.stele.storage.wal.Superblock;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -63,7 +66,9 @@ public final class Convergence {
         ClusterCa.exclusively(directory, () -> {
             keepOwnNames(host, List.of(directory.member().certFile()));
             List<String> names = new ArrayList<>(host.certificateNames());
-            names.addAll(Host.items(Files.readString(directory.names()).replace('\n', ',')));
+            try (InputStream own = Files.newInputStream(directory.names(), LinkOption.NOFOLLOW_LINKS)) {
+                names.addAll(Host.items(new String(own.readAllBytes(), UTF_8).replace('\n', ',')));
+            }
             ClusterCa.load(directory)
                     .renew(names, isStarting, Instant.now(), host.certificateValidity())
                     .forEach(file -> changes.accept("renewed the certificate " + file));
@@ -113,8 +118,8 @@ public final class Convergence {
     private void directories(Path configFile, Owner service) throws IOException {
         List<Path> writable = new ArrayList<>();
         for (Path directory : host.dataDirectories()) {
-            writable.add(directory(
-                    directory, service, Owner.PRIVATE_DIRECTORY, Superblock.NAME, "wal.headers", "before-restore-1"));
+            writable.add(
+                    directory(directory, service, Owner.PRIVATE_DIRECTORY, Superblock.NAME, "wal.headers", "lock"));
         }
         if (host.directory() == null) {
             return; // by hand, the rest is the operator's
@@ -152,18 +157,22 @@ public final class Convergence {
             changes.accept("created " + directory);
         }
         Path real = directory.toRealPath();
-        boolean isMembers = Stream.of(ownFiles).anyMatch(name -> Files.exists(real.resolve(name)));
+        boolean isMembers = Stream.of(ownFiles)
+                .anyMatch(name -> Files.isRegularFile(real.resolve(name), LinkOption.NOFOLLOW_LINKS));
         boolean isUnshared = Owner.isRoots(real) && !mode(real).substring(3).contains("w");
-        if ((isMembers || ((isUnshared || ownFiles.length > 0) && isUnused(real))) && service.takeAll(real)) {
+        if ((isMembers || ((isUnshared || ownFiles.length > 0) && isUnused(real, host))) && service.takeAll(real)) {
             changes.accept("gave " + directory + " to the service's user");
         }
         return real;
     }
 
-    /** Whether a directory has no more than a member leaves that failed to start, or whose data was set aside. */
-    public static boolean isUnused(Path directory) throws IOException {
+    /** Whether a directory has no more than the host's other directories, and what a member leaves behind. */
+    public static boolean isUnused(Path directory, Host host) throws IOException {
+        List<Path> own = Stream.concat(host.dataDirectories().stream(), host.outputDirectories().stream())
+                .toList();
         return !Files.exists(directory)
                 || Owner.entries(directory).stream()
+                        .filter(entry -> !own.contains(entry))
                         .allMatch(entry -> entry.getFileName()
                                 .toString()
                                 .matches("lock|before-restore-\\d+|backup-destination|\\.(trial|warm-up)"));

@@ -59,8 +59,12 @@ public final class JoinClient {
         }
     }
 
-    /** Whether the token's cluster has this host as a member, which the token does not replace. */
-    public static boolean isMember(JoinToken token, Host host) throws IOException {
+    /**
+     * Whether the token's cluster has this host as a member, which the token does not replace.
+     *
+     * @param needsToken whether to throw if the token is no longer valid, as it may have been meant to replace it
+     */
+    public static boolean isMember(JoinToken token, Host host, boolean needsToken) throws IOException {
         if (!host.hasCa()
                 || Pem.certificates(host.directory().caCertificate()).stream()
                         .noneMatch(ca -> ClusterCa.pin(ca).equals(token.pin()))) {
@@ -82,6 +86,9 @@ public final class JoinClient {
         try {
             return !new JoinClient(token, host, true).mayReplace();
         } catch (JoinRefusedException e) {
+            if (needsToken && e.getMessage().startsWith(TokenStore.REFUSAL)) {
+                throw e;
+            }
             return true; // the member has this host's name and address
         }
     }

@@ -72,7 +72,7 @@ public final class SystemdUnit {
         SystemUser user = SystemUser.named(name.isEmpty() ? NAME : name);
         if (user == null) {
             throw new ConfigException(
-                    "the service's user does not exist; install the package, or run 'useradd --system stele'");
+                    "the service's user does not exist; install the package, or run 'useradd -rU stele'");
         }
         return user.owner();
     }
