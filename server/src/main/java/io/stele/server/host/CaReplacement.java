@@ -1,9 +1,12 @@
 package io.stele.server.host;
 
 import io.stele.server.config.InitialMember;
+import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -111,8 +114,33 @@ public final class CaReplacement {
                 .findAny()
                 .orElseThrow(() -> new JoinRefusedException("this release does not know the step"));
         ClusterCa.Authority next = new ClusterCa.Authority(request.text("ca"), request.text("ca-key"));
+        if (step == Step.RETIRE) {
+            checkOwnBundles(host, next, true);
+        }
         ClusterCa.exclusively(directory, () -> write(directory, step, next, changes));
+        checkOwnBundles(host, next, false);
         new Convergence(host, changes, changes).certificates(false);
+    }
+
+    /** The settings may name a bundle of the operator's. It must get the next CA, and at the end lose the old one. */
+    private static void checkOwnBundles(Host host, ClusterCa.Authority next, boolean retires) throws IOException {
+        Path derived = host.directory().caCertificate();
+        for (String flag : List.of("trusted-ca-file", "peer-trusted-ca-file")) {
+            Path own = Path.of(host.flag(flag));
+            if (host.flag(flag).isEmpty() || Files.isSameFile(own, derived)) {
+                continue;
+            }
+            for (X509Certificate ca : Pem.certificates(derived)) {
+                boolean isNext = next.certificates().contains(ClusterCa.pem(List.of(ca)));
+                if (isNext != Pem.certificates(own).contains(ca) && (isNext || retires)) {
+                    throw new JoinRefusedException(flag + " of " + host.config().name() + " is a file of your own: "
+                            + (isNext
+                                    ? "add the new CA from " + derived + " to "
+                                    : "remove the old CA, " + Certificates.commonName(ca) + ", from ")
+                            + own + ", and run the command again");
+                }
+            }
+        }
     }
 
     private static void write(HostDirectory directory, Step step, ClusterCa.Authority next, Consumer<String> changes)

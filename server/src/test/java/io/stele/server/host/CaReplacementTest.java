@@ -102,6 +102,32 @@ class CaReplacementTest {
         assertEquals(next, ClusterCa.loadNewest(host.directory()).authority());
     }
 
+    @Test
+    void shouldWaitForTheOperatorsOwnBundle() throws IOException {
+        ClusterCa.Authority old = ClusterCa.Authority.create(Instant.now());
+        ClusterCa.Authority next = ClusterCa.Authority.create(Instant.now());
+        Path bundle = Files.writeString(path.resolve("own.crt"), old.certificates());
+        Host usual = host("m0", old);
+        Host host = new Host(
+                usual.config(),
+                usual.directory(),
+                usual.certificateValidity(),
+                Map.of("trusted-ca-file", bundle.toString()));
+        CaReplacement replacement = new CaReplacement(host, List.of(), (member, request) -> {}, change -> {});
+
+        assertThrows(JoinRefusedException.class, () -> replacement.begin(next));
+        assertThrows(JoinRefusedException.class, replacement::finish);
+        assertEquals(old, ClusterCa.load(host.directory()).authority());
+
+        Files.writeString(bundle, old.certificates() + next.certificates());
+        assertThrows(JoinRefusedException.class, replacement::finish);
+        assertEquals(next, ClusterCa.load(host.directory()).authority());
+
+        Files.writeString(bundle, next.certificates());
+        replacement.finish();
+        assertFalse(replacement.isUnderWay());
+    }
+
     private static void call(JoinConnection connection, Fields request) throws IOException {
         try (connection) {
             connection.call(request);
