@@ -3,8 +3,10 @@ package io.stele.server.cli;
 import io.stele.server.config.ConfigText;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostSettings;
+import io.stele.server.host.Owner;
 import io.stele.server.host.SystemdUnit;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +48,14 @@ final class ConfigureCommand implements Callable<Integer> {
             settings.followAddress();
             ConfigText text = settings.text();
             Host host = file.describe(text);
-            file.convergence(host).system(text, SystemdUnit.account(file.path(), host));
+            Owner service = SystemdUnit.account(file.path(), host);
+            Path open = service.changeableIn(file.path());
+            if (open == null) {
+                file.convergence(host).system(text, service);
+            } else { // the service could have root give it any new directory, and open its sandbox
+                file.warn("the service's user can change " + open + ", so this start repairs nothing; let only root"
+                        + " write it, or run 'stele configure' after each edit");
+            }
         }
     }
 }

@@ -167,6 +167,10 @@ final class HostSetup {
                         + "; stop it, move its files to " + directory + ", and run the command again");
             }
         }
+        if (hasWal(present) && present.hasData() && !hasWal(planned)) {
+            throw new ConfigException("the member's WAL is in none of " + planned.dataDirectories()
+                    + "; stop it, move the files wal-* and wal.* there, and run the command again");
+        }
         if (name != null
                 && present.members().stream()
                         .skip(1)
@@ -175,6 +179,10 @@ final class HostSetup {
         }
         preflight(planned).checkPorts(present);
         return planned;
+    }
+
+    private static boolean hasWal(Host host) {
+        return host.dataDirectories().stream().anyMatch(directory -> Files.exists(directory.resolve("wal.headers")));
     }
 
     /** Gives the flags to the member that the host has. */

@@ -40,6 +40,11 @@ final class ResetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Host host = file.find();
+        if ((host == null || (host.directory() == null && !host.hasData()))
+                && file.directoryOf(host).isSetUp()) {
+            throw new IllegalStateException("this host belongs to a cluster, but " + file.path() + " has lost its"
+                    + " settings; put them back, or run 'stele configure --no-start', and then this command again");
+        }
         if (host != null && (host.directory() != null || host.hasData())) {
             Closeable lock = file.lock(host);
             try (lock) {

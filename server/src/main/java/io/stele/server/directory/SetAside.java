@@ -6,12 +6,12 @@ import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
 
 /**
  * Restores into a data directory that is in use, and keeps what was there in a subdirectory. That also works on a mount
@@ -39,7 +39,7 @@ public final class SetAside {
     public static <T> T restore(Path dataDirectory, Path walDirectory, Function<Path, T> restore) throws IOException {
         try (DiskFileStore locked = DiskFileStore.open(dataDirectory)) {
             Path staging = dataDirectory.resolve(STAGING);
-            IoUtil.delete(staging.toFile(), true); // of an interrupted run; the restore refuses what is left
+            deleteTree(staging); // of an interrupted run
             T result = restore.apply(staging);
             if (!locked.exists(MARKER)) {
                 locked.create(MARKER, 0).close();
@@ -53,7 +53,7 @@ public final class SetAside {
                 move(restored.get(i), dataDirectory);
             }
             locked.delete(MARKER);
-            IoUtil.delete(staging.toFile(), false);
+            deleteTree(staging);
             return result;
         }
     }
@@ -61,6 +61,17 @@ public final class SetAside {
     /** Leaves the directories without a member. Also moves what an interrupted run has left. */
     public static void all(Path dataDirectory, Path walDirectory) throws IOException {
         restore(dataDirectory, walDirectory, staging -> staging.toFile().mkdir());
+    }
+
+    /** Deletes scratch files. It follows no link, because root also runs it in the service's directories. */
+    public static void deleteTree(Path path) throws IOException {
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> paths = Files.walk(path)) {
+                for (Path each : paths.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(each);
+                }
+            }
+        }
     }
 
     private static void moveAside(Path directory) throws IOException {

@@ -103,6 +103,7 @@ public final class ClusterCa {
 
     /** Discards this host's certificates, so that it gets new keys even if it is a copy of another host. */
     public static void install(HostDirectory directory, Authority authority) throws IOException {
+        directory.keepCaUnless(authority.key());
         for (Path file : List.of(
                 directory.caCertificate(),
                 directory.nextCaKey(),

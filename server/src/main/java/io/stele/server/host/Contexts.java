@@ -53,7 +53,8 @@ public final class Contexts {
         List<String> lines = new ArrayList<>(
                 Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.readAllLines(file) : List.of());
         String endpoints = "endpoints: " + host.clientUrl();
-        lines.replaceAll(line -> line.startsWith("endpoints:") && !isOperators(line, host) ? endpoints : line);
+        List<String> others = otherNames(host);
+        lines.replaceAll(line -> line.startsWith("endpoints:") && !isOperators(line, others) ? endpoints : line);
         for (String wanted : List.of(
                 endpoints,
                 "cacert: " + host.directory().caCertificate(),
@@ -66,10 +67,26 @@ public final class Contexts {
         return owner.update(file, String.join("\n", lines) + "\n", Owner.PRIVATE);
     }
 
-    /** Only an operator writes several endpoints, or a load balancer's. */
-    private static boolean isOperators(String endpoints, Host host) {
+    /** Only an operator writes several endpoints, or one with another name. */
+    private static boolean isOperators(String endpoints, List<String> otherNames) {
         return endpoints.contains(",")
-                || Host.items(host.flag("host-san")).stream().anyMatch(name -> endpoints.contains("/" + name + ":"));
+                || otherNames.stream()
+                        .anyMatch(name -> endpoints
+                                .replaceAll("[\\[\\]]", "")
+                                .contains((name.startsWith("*") ? name.substring(1) : "/" + name) + ":"));
+    }
+
+    /** The other members' addresses, and the certificate's further names, such as a load balancer's. */
+    private static List<String> otherNames(Host host) throws IOException {
+        List<String> names = new ArrayList<>(Host.items(host.flag("host-san")));
+        if (Files.exists(host.directory().names())) {
+            names.addAll(Files.readAllLines(host.directory().names()));
+        }
+        if (host.isSetUp()) {
+            host.members().forEach(member -> names.add(member.peerUrls().get(0).host()));
+        }
+        names.removeAll(List.of(host.clientUrl().host(), host.peerUrl().host()));
+        return names;
     }
 
     /** Relative paths start at the context's own directory. */

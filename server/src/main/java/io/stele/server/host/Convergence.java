@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +28,16 @@ import java.util.stream.Stream;
  * and {@link #credentials} in the member, which also {@linkplain LocalAdmin#publish publishes} its URLs.
  */
 public final class Convergence {
+    private static final String MEMBER_FILES =
+            "(superblock|pages|ballast|lineage|incoming\\d*|separate-wal|owner|set-aside"
+                    + "|backup-series|backup-destination|\\.continue-contact)([-.].*)?|wal[-.].*|before-restore-\\d+"
+                    + "|lock|restoring|network|fixtures|recover-request|\\.trial|\\.warm-up";
+
+    /** Gives the service what is its own in a directory. Returns whether anything had another owner. */
+    private interface Handover {
+        boolean give(Path directory) throws IOException;
+    }
+
     private final Host host;
     private final Consumer<String> changes;
     private final Consumer<String> warnings;
@@ -91,6 +102,10 @@ public final class Convergence {
             Set<String> names = new TreeSet<>();
             certificates.forEach(file -> names.addAll(ClusterCa.namesIn(file)));
             host.certificateNames().forEach(name -> names.remove(ClusterCa.canonical(name)));
+            if (host.isSetUp()) { // the address that the member is just leaving
+                names.remove(ClusterCa.canonical(
+                        host.directory().members().get(0).peerUrls().get(0).host()));
+            }
             host.directory()
                     .owner()
                     .write(
@@ -118,19 +133,28 @@ public final class Convergence {
     private void directories(Path configFile, Owner service) throws IOException {
         List<Path> writable = new ArrayList<>();
         for (Path directory : host.dataDirectories()) {
-            writable.add(
-                    directory(directory, service, Owner.PRIVATE_DIRECTORY, Superblock.NAME, "wal.headers", "lock"));
+            writable.add(directory(directory, service, Owner.PRIVATE_DIRECTORY, real -> giveData(real, service)));
         }
         if (host.directory() == null) {
             return; // by hand, the rest is the operator's
         }
-        writable.add(directory(host.directory().path(), service, Owner.PUBLIC_DIRECTORY, "setup"));
+        writable.add(directory(
+                host.directory().path(),
+                service,
+                Owner.PUBLIC_DIRECTORY,
+                real -> (hasFile(real, "setup") || isUnused(real, host)) && service.takeAll(real)));
         for (Path directory : host.outputDirectories()) {
             boolean isBackup =
                     directory.equals(host.config().optional().backup().directory());
             try {
-                writable.add(
-                        directory(directory, service, isBackup ? Owner.PRIVATE_DIRECTORY : Owner.PUBLIC_DIRECTORY));
+                writable.add(directory(
+                        directory,
+                        service,
+                        isBackup ? Owner.PRIVATE_DIRECTORY : Owner.PUBLIC_DIRECTORY,
+                        real -> Owner.isRoots(real)
+                                && !mode(real).substring(3).contains("w")
+                                && Owner.entries(real).stream().allMatch(ownDirectories(host)::contains)
+                                && service.take(real)));
             } catch (IOException e) { // on NFS, the service's user may do what root may not
                 warnings.accept("cannot prepare " + directory + ": " + e);
                 writable.add(directory);
@@ -142,11 +166,8 @@ public final class Convergence {
         }
     }
 
-    /**
-     * Gives the service a directory that is empty or has one of the member's files, so a wrong setting gives nothing
-     * else away. Returns its real path.
-     */
-    private Path directory(Path directory, Owner service, String mode, String... ownFiles) throws IOException {
+    /** Creates a directory if it is missing, and returns its real path. */
+    private Path directory(Path directory, Owner service, String mode, Handover handover) throws IOException {
         if (service.user() != null && hasForeignLink(directory.toAbsolutePath())) {
             return directory;
         }
@@ -157,19 +178,47 @@ public final class Convergence {
             changes.accept("created " + directory);
         }
         Path real = directory.toRealPath();
-        boolean isMembers = Stream.of(ownFiles)
-                .anyMatch(name -> Files.isRegularFile(real.resolve(name), LinkOption.NOFOLLOW_LINKS));
-        boolean isUnshared = Owner.isRoots(real) && !mode(real).substring(3).contains("w");
-        if ((isMembers || ((isUnshared || ownFiles.length > 0) && isUnused(real, host))) && service.takeAll(real)) {
+        if (service.user() != null && handover.give(real)) {
             changes.accept("gave " + directory + " to the service's user");
         }
         return real;
     }
 
+    /** Only the member's files change hands, and the directory only if it has no others and is not open to all. */
+    private boolean giveData(Path directory, Owner service) throws IOException {
+        List<Path> entries = Owner.entries(directory);
+        List<Path> own = entries.stream()
+                .filter(entry -> ownDirectories(host).contains(entry)
+                        || entry.getFileName().toString().matches(MEMBER_FILES))
+                .toList();
+        boolean isMembers = hasFile(directory, Superblock.NAME)
+                || hasFile(directory, "wal.headers")
+                || isUnused(directory, host)
+                || service.user().equals(Files.getOwner(directory));
+        if (!isMembers) {
+            return false;
+        }
+        boolean isChanged = false;
+        for (Path entry : own) {
+            isChanged |= service.takeAll(entry);
+        }
+        boolean isShared = !own.equals(entries)
+                || Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
+        return (!isShared && service.take(directory)) || isChanged;
+    }
+
+    private static boolean hasFile(Path directory, String name) {
+        return Files.isRegularFile(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static List<Path> ownDirectories(Host host) {
+        return Stream.concat(host.dataDirectories().stream(), host.outputDirectories().stream())
+                .toList();
+    }
+
     /** Whether a directory has no more than the host's other directories, and what a member leaves behind. */
     public static boolean isUnused(Path directory, Host host) throws IOException {
-        List<Path> own = Stream.concat(host.dataDirectories().stream(), host.outputDirectories().stream())
-                .toList();
+        List<Path> own = ownDirectories(host);
         return !Files.exists(directory)
                 || Owner.entries(directory).stream()
                         .filter(entry -> !own.contains(entry))
@@ -190,6 +239,9 @@ public final class Convergence {
         if (differs) {
             requireRestart();
             Owner.CALLER.createDirectories(Sandbox.FILE.getParent(), Owner.PUBLIC_DIRECTORY);
+            if (Sandbox.keepEdits(Sandbox.FILE)) {
+                changes.accept("moved your lines of " + Sandbox.FILE + " to " + Sandbox.EDITS);
+            }
             Owner.CALLER.write(Sandbox.FILE, text, Owner.PUBLIC);
             changes.accept("wrote " + Sandbox.FILE);
         }

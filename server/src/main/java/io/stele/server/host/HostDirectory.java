@@ -6,6 +6,7 @@ import io.stele.transport.tls.CertificateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -155,16 +156,35 @@ public record HostDirectory(Path path) {
         if (files.isEmpty()) {
             return null;
         }
+        Path aside = createAside();
+        for (Path file : files) {
+            Owner.syncParent(Files.move(file, aside.resolve(file.getFileName())));
+            Owner.syncParent(file);
+        }
+        return aside;
+    }
+
+    /** Moves a CA with another key to a subdirectory, because this host may have its last copy. */
+    void keepCaUnless(String key) throws IOException {
+        if (!Files.exists(caKey())
+                || Files.readString(caKey(), StandardCharsets.ISO_8859_1).equals(key)) {
+            return;
+        }
+        Path aside = createAside();
+        for (Path file : List.of(caCertificate(), nextCaKey(), caKey())) {
+            if (Files.exists(file)) {
+                Owner.syncParent(Files.move(file, aside.resolve(file.getFileName())));
+            }
+        }
+    }
+
+    private Path createAside() throws IOException {
         int number = 1;
         while (Files.exists(path.resolve("before-reset-" + number))) {
             number++;
         }
         Path aside = path.resolve("before-reset-" + number);
         owner().createDirectories(aside, Owner.PRIVATE_DIRECTORY);
-        for (Path file : files) {
-            Owner.syncParent(Files.move(file, aside.resolve(file.getFileName())));
-            Owner.syncParent(file);
-        }
         return aside;
     }
 

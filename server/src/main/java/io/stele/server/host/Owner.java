@@ -7,15 +7,18 @@ import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
@@ -102,14 +105,30 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
         if (user == null) {
             return false;
         }
+        try (DirectoryStream<Path> parent =
+                Files.newDirectoryStream(path.toAbsolutePath().getParent())) {
+            return parent instanceof SecureDirectoryStream<Path> secure
+                    ? takeAll(secure, path.getFileName())
+                    : take(path);
+        }
+    }
+
+    /** By descriptors, because the running service could put a link in the place of a directory. */
+    private boolean takeAll(SecureDirectoryStream<Path> parent, Path name) throws IOException {
+        PosixFileAttributeView view =
+                parent.getFileAttributeView(name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
         boolean isChanged = false;
         try {
-            if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                for (Path entry : entries(path)) {
-                    isChanged |= takeAll(entry);
+            if (view.readAttributes().isDirectory()) {
+                try (SecureDirectoryStream<Path> entries = parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+                    for (Path entry : entries) {
+                        isChanged |=
+                                !DiskFileStore.isFileSystems(entry.getFileName().toString())
+                                        && takeAll(entries, entry.getFileName());
+                    }
                 }
             }
-            return take(path) || isChanged;
+            return take(view) || isChanged;
         } catch (NoSuchFileException e) {
             return isChanged; // the running member has deleted it
         }
@@ -131,6 +150,23 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
         return PosixFilePermissions.toString(found.permissions()).charAt(offset + (found.isDirectory() ? 2 : 0)) != '-';
     }
 
+    /** The file, or a directory above it, that this account can change by its owner or mode. Null if there is none. */
+    public Path changeableIn(Path file) throws IOException {
+        for (Path start : List.of(file.toAbsolutePath(), file.toRealPath())) {
+            for (Path path = start; path != null && user != null; path = path.getParent()) {
+                PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class);
+                PosixFilePermission write = group.equals(found.group())
+                        ? PosixFilePermission.GROUP_WRITE
+                        : PosixFilePermission.OTHERS_WRITE;
+                if ((user.equals(found.owner()) && !isRoots(path.toRealPath()))
+                        || found.permissions().contains(write)) {
+                    return path;
+                }
+            }
+        }
+        return null;
+    }
+
     static boolean isRoots(Path file) throws IOException {
         return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(0);
     }
@@ -142,15 +178,16 @@ public record Owner(UserPrincipal user, GroupPrincipal group) {
     }
 
     boolean take(Path file) throws IOException {
-        if (user == null) {
+        return user != null && take(view(file));
+    }
+
+    private boolean take(PosixFileAttributeView file) throws IOException {
+        PosixFileAttributes found = file.readAttributes();
+        if (found.isSymbolicLink() || found.isOther() || user.equals(found.owner())) {
             return false;
         }
-        PosixFileAttributes found = view(file).readAttributes();
-        if (found.isSymbolicLink() || user.equals(found.owner())) {
-            return false;
-        }
-        view(file).setGroup(group);
-        view(file).setOwner(user);
+        file.setGroup(group);
+        file.setOwner(user);
         return true;
     }
 

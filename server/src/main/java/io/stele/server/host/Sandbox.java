@@ -2,13 +2,22 @@ package io.stele.server.host;
 
 import io.stele.server.config.ConfigException;
 import io.stele.transport.PrintableText;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The drop-in that opens the packaged unit's sandbox for what the settings need. */
 final class Sandbox {
     static final Path FILE = Path.of("/etc/systemd/system/stele.service.d/host.conf");
 
+    /** It sorts before the derived file, so it cannot empty that one's lists. */
+    static final String EDITS = "host-edits.conf";
+
+    private static final String DERIVED = "(RequiresMountsFor=\"|(ReadWrite|Bind)Paths=\"-)([^\"\\\\]|\\\\.|\" \")*\""
+            + "|ProtectHome=tmpfs|AmbientCapabilities=CAP_NET_BIND_SERVICE|# (Derived from|Written by) .*";
     private static final List<String> HOMES = List.of("/home", "/root", "/run/user");
     private static final List<String> TEMPORARY = List.of("/tmp", "/var/tmp");
     private static final int UNPRIVILEGED_PORT_MIN = 1024;
@@ -34,6 +43,24 @@ final class Sandbox {
             text.append("AmbientCapabilities=CAP_NET_BIND_SERVICE\n");
         }
         return text.toString();
+    }
+
+    /** Copies the lines that an operator has written in the drop-in to {@link #EDITS}. False if it has none. */
+    static boolean keepEdits(Path file) throws IOException {
+        List<String> lines = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
+        lines.removeIf(line -> line.matches(DERIVED));
+        if (lines.stream().allMatch(line -> line.isBlank() || line.startsWith("["))) {
+            return false;
+        }
+        Path edits = file.resolveSibling(EDITS);
+        String kept = Files.exists(edits) ? Files.readString(edits) : "";
+        String added = "\n" + String.join("\n", lines) + "\n";
+        if (!kept.endsWith(added)) {
+            Path model = Files.exists(edits) ? edits : file;
+            Owner.CALLER.write(
+                    edits, kept + added, PosixFilePermissions.toString(Files.getPosixFilePermissions(model)));
+        }
+        return true;
     }
 
     private static boolean isBelow(Path path, List<String> directories) {

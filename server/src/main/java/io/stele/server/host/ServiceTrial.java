@@ -3,6 +3,7 @@ package io.stele.server.host;
 import io.stele.backup.destination.BackupStores;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.config.ConfigException;
+import io.stele.server.directory.SetAside;
 import io.stele.transport.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.IoUtil;
 
 /**
  * Shows that a member could start, before its cluster gives up another for it. The real service runs a scratch member
@@ -56,7 +56,7 @@ public final class ServiceTrial {
         }
         new Preflight(host, List.of(), line -> {}).checkPorts(null);
         Path scratch = host.config().dataDirectory().resolve(".trial");
-        IoUtil.delete(scratch.toFile(), false);
+        SetAside.deleteTree(scratch);
         try {
             PrivateFiles.createDirectory(scratch);
             if (backup.isEnabled()) {
@@ -66,7 +66,7 @@ public final class ServiceTrial {
             }
             launcher.launch(flags(host, scratch));
         } finally {
-            IoUtil.delete(scratch.toFile(), true);
+            SetAside.deleteTree(scratch);
         }
         Owner.delete(host.directory().trial());
     }

@@ -144,6 +144,10 @@ public final class SystemdUnit {
             }
             return false;
         }
+        if (!host.hasData() && host.members().size() == 1) {
+            throw new IOException(host.config().dataDirectory() + " has no data, and there is no other member to copy"
+                    + " it from; correct data-dir, mount its disk, or run 'stele restore'");
+        }
         if (!state().text("UnitFileState").equals("enabled")) {
             systemctl("enable", NAME);
             changes.accept("enabled the service");

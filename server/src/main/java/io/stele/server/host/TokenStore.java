@@ -109,6 +109,9 @@ public final class TokenStore {
     }
 
     private List<Path> files() throws IOException {
+        if (Files.isSymbolicLink(directory.tokens())) { // root would write and delete wherever the service points
+            throw new IOException(directory.tokens() + " must not be a link; remove it");
+        }
         if (!Files.isDirectory(directory.tokens())) {
             return List.of();
         }
