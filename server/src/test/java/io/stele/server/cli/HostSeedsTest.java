@@ -9,6 +9,7 @@ import io.stele.server.config.LaunchSettings;
 import io.stele.server.host.Host;
 import io.stele.server.host.HostPorts;
 import io.stele.server.host.LocalAdmin;
+import io.stele.server.host.Owner;
 import io.stele.server.host.RunningHost;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.Pem;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class HostSeedsTest {
     private static final int STEP_COUNT = 10;
+    private static final int SERVICE_ID = 54_321;
     private static final String QUOTA = "3000000000";
     private static final List<String> FLAGS =
             List.of("backup-dir", "auto-compaction-retention", "leader-priority", "quota-backend-bytes");
@@ -80,6 +82,9 @@ class HostSeedsTest {
     void shouldLoseNoSettingAndChangeNothingInASecondRun(int seed) throws IOException {
         random = new SplittableRandom(seed);
         history.append("seed ").append(seed);
+        if (Owner.isRoot()) {
+            Files.setAttribute(host, "unix:uid", SERVICE_ID);
+        }
         run(
                 issuer,
                 List.of(
@@ -146,13 +151,21 @@ class HostSeedsTest {
             settings.put(flag, value(flag, step));
             command.add("--set=" + flag + "=" + settings.get(flag));
         }
+        boolean setsNames = choice % 2 == 1;
+        if (setsNames) {
+            names.clear();
+            names.add("own.test");
+            command.add("--set=host-san=own.test");
+        }
         if (random.nextInt(3) == 0) {
             names.add("lb" + step + ".test");
             command.add("--san=lb" + step + ".test");
         }
         if (command.get(0).equals("join")) {
             command.add("--set-aside");
-            names.add("cluster.test");
+            if (!setsNames && !"join".equals(setUpBy)) {
+                names.add("cluster.test");
+            }
             settings.putIfAbsent("quota-backend-bytes", QUOTA);
         } else if ("init".equals(setUpBy) && random.nextBoolean()) {
             int port = HostPorts.free();
@@ -189,6 +202,11 @@ class HostSeedsTest {
         settings.forEach((flag, value) -> assertEquals(value, text.value(flag), history::toString));
         comments.forEach(comment -> assertTrue(text.text().contains(comment), history::toString));
         assertEquals("init".equals(setUpBy), Files.exists(host.resolve("disk/superblock")), history::toString);
+        for (Path each : files().keySet()) {
+            if (each.startsWith(host.resolve("disk")) || each.startsWith(host.resolve("host"))) {
+                assertEquals(Files.getOwner(host), Files.getOwner(each), () -> each + " after " + history);
+            }
+        }
         if (setUpBy != null) {
             Path directory = host.resolve("host");
             for (String name : List.of("member", "admin")) { // each throws unless the key belongs to the certificate
