@@ -7,8 +7,6 @@
       <pattern>%d %-5level %logger{0}: %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- It warns on every host that has only a loopback interface. -->
-  <logger name="io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

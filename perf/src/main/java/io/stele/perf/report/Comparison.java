@@ -89,7 +89,7 @@ public final class Comparison {
         String title = a.title() + " : " + b.title();
         StringBuilder body = new StringBuilder();
         body.append(verdict.html()).append(Html.heading(2, "The baseline A and the candidate B"));
-        body.append(Html.dim(describe("A", a))).append(Html.dim(describe("B", b)));
+        body.append(Html.table(null, List.of(facts("A", a), facts("B", b))));
         body.append(Html.table(heading(), rows));
         body.append(Curves.all(2, List.of(new Curves.Named("A", a), new Curves.Named("B", b))));
         body.append(RunPage.server("Inside A", a)).append(RunPage.server("Inside B", b));
@@ -102,6 +102,10 @@ public final class Comparison {
     }
 
     private static String describe(String name, Summary run) {
-        return String.join("  ", name, run.title(), run.load(), run.startedAt());
+        return String.join("  ", facts(name, run));
+    }
+
+    private static List<String> facts(String name, Summary run) {
+        return List.of(name, run.title(), run.load(), run.startedAt());
     }
 }
