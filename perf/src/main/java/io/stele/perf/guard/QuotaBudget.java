@@ -20,6 +20,9 @@ import java.util.function.Consumer;
 final class QuotaBudget {
     static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** etcd copies a leaf of up to four values to add one, and its file keeps the earlier copies as free pages. */
+    private static final int COPIED_VALUES_MAX = 2 + 3 + 4;
+
     private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int QUOTA_PERCENT_MAX = 80;
     private static final String QUOTA = "etcd_server_quota_backend_bytes";
@@ -80,7 +83,7 @@ final class QuotaBudget {
     }
 
     boolean tryWrite(long bytes) {
-        if (reserved.addAndGet(bytes) <= limit) {
+        if (reserved.addAndGet(bytes) + (countsFreePages ? COPIED_VALUES_MAX * bytes : 0) <= limit) {
             return true;
         }
         reserved.addAndGet(-bytes);
