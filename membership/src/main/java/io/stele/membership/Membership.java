@@ -78,6 +78,10 @@ public final class Membership {
         return voters.length == 0;
     }
 
+    public boolean hasLearners() {
+        return learners.length > 0;
+    }
+
     public boolean isJoint() {
         return outgoing.length > 0;
     }

@@ -127,7 +127,7 @@ public final class CorruptionCheck {
         if (round.isOpen()) {
             return resume(nowNs);
         }
-        if (membership.isSoleVoter(raft.memberId()) && membership.learners().length == 0) {
+        if (membership.isSoleVoter(raft.memberId()) && !membership.hasLearners()) {
             integrity.corruptCluster(false, state.machine().appliedIndex());
         }
         return 0;
