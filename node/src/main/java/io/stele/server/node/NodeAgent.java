@@ -201,7 +201,10 @@ public final class NodeAgent implements Agent {
     /** Timeouts need no deadline of their own: they are checked on a tick, and so at least once per heartbeat. */
     private long untilEarliestDeadlineNs(long nowNs) {
         long tickDueNs = ticks.sleepNs(state.hasBackgroundWork() ? 1 : raft.ticksUntilDue(), nowNs);
-        return Math.max(1, earlier(state.backgroundDelayNs(), dueNs(Math.min(tickDueNs, peers.sleepNs()))));
+        long earliestNs = dueNs(Math.min(tickDueNs, peers.sleepNs()));
+        earliestNs = earlier(state.backgroundDelayNs(), earliestNs);
+        earliestNs = earlier(indexBuilder.delayNs(nowNs), earliestNs);
+        return Math.max(1, earliestNs);
     }
 
     /** A delay of 0 stands for no deadline. */

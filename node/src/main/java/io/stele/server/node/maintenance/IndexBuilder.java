@@ -68,6 +68,11 @@ public final class IndexBuilder {
         return 1;
     }
 
+    /** The rest of the pause before the next slice; 0 if there is none. */
+    public long delayNs(long nowNs) {
+        return Math.max(0, nextNs - nowNs);
+    }
+
     private boolean isDue(long nowNs) {
         if (proposedIndex != 0 && proposedTerm == raft.term()) {
             if (state.machine().appliedIndex() < proposedIndex) {
