@@ -185,7 +185,7 @@ public final class PageCachePolicy {
 
     /** The file has grown. A store to reserved space counts as a wait for the disk, and would make the store cold. */
     public void onAdded(int block, int count) {
-        untouched.set(block, block + count);
+        untouched.set(block, block + count, !file.isCached(block, count));
     }
 
     public void onValuesLeft(int region) {
