@@ -44,9 +44,9 @@ public final class SetAside {
             if (!locked.exists(MARKER)) {
                 locked.create(MARKER, 0).close();
             }
-            moveAside(dataDirectory);
+            moveAside(dataDirectory, walDirectory);
             if (walDirectory != null && Files.isDirectory(walDirectory)) {
-                moveAside(walDirectory);
+                moveAside(walDirectory, dataDirectory);
             }
             List<Path> restored = stateIn(staging);
             for (int i = restored.size() - 1; i >= 0; i--) {
@@ -74,8 +74,11 @@ public final class SetAside {
         }
     }
 
-    private static void moveAside(Path directory) throws IOException {
-        List<Path> state = stateIn(directory);
+    /** The member's {@code other} directory stays, whatever its name: in the unit's sandbox, it is a mount point. */
+    private static void moveAside(Path directory, Path other) throws IOException {
+        List<Path> state = stateIn(directory).stream()
+                .filter(entry -> !entry.equals(other))
+                .toList();
         if (state.isEmpty()) {
             return;
         }

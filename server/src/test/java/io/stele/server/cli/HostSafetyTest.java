@@ -154,6 +154,16 @@ class HostSafetyTest {
                 Files.readAllLines(host.context()).get(0));
     }
 
+    @Test
+    void shouldLeaveAWalDirectoryWithinTheDataDirectoryInPlace() throws IOException {
+        Path wal = create("data/wal/wal.headers").getParent();
+        Files.writeString(file, "wal-dir: " + wal + "\n", StandardOpenOption.APPEND);
+
+        run(0, "reset");
+
+        assertTrue(Files.exists(wal.resolve("before-restore-1/wal.headers")));
+    }
+
     private static void giveToService(Path given) throws IOException {
         assumeTrue(Owner.isRoot(), "only root can give files away");
         Files.setAttribute(given, "unix:uid", SERVICE_ID);
