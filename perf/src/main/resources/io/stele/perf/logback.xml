@@ -7,6 +7,9 @@
       <pattern>%d %-5level %logger{0}: %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Netty, and gRPC's copy of it, warn on a host without a MAC address, which they want only for channel IDs. -->
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
+  <logger name="io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>
