@@ -2,8 +2,10 @@ package io.stele.perf.cli;
 
 import io.stele.perf.dev.crash.LeaderKills;
 import io.stele.perf.guard.Claim;
+import io.stele.perf.guard.Interruption;
 import io.stele.perf.guard.Territory;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
@@ -16,7 +18,12 @@ abstract class CheckCommand extends GuardedCommand {
     /** The check itself. {@code own} is null unless the command has started the servers. */
     @FunctionalInterface
     interface Check {
-        Findings run(AccessOptions.Connection cluster, Target opened, Territory territory, LeaderKills own)
+        Findings run(
+                AccessOptions.Connection cluster,
+                Target opened,
+                Territory territory,
+                LeaderKills own,
+                Supervisor supervisor)
                 throws IOException, InterruptedException;
     }
 
@@ -54,7 +61,12 @@ abstract class CheckCommand extends GuardedCommand {
         return members > 0;
     }
 
-    /** Prints the findings, and returns whether they have no violation. Without access options it uses plaintext. */
+    /** Whether the check uses its supervisor, and so returns findings after an interrupt. */
+    boolean isSupervised() {
+        return true;
+    }
+
+    /** Prints the findings, and returns whether they are clean. Without access options it uses plaintext. */
     final boolean passes(AccessOptions access, Claim claim, Check check) throws IOException, InterruptedException {
         require(members == 0 || target.equals("stele"), "--members starts stele, not " + target);
         try (LeaderKills own = members > 0 ? new LeaderKills(members, serverFlags) : null) {
@@ -67,9 +79,15 @@ abstract class CheckCommand extends GuardedCommand {
                     Territory territory = claim(opened, claim)) {
                 String server = opened.describe();
                 print(server);
-                Findings findings = check.run(cluster, opened, territory, own);
-                findings.option("server", server);
-                return conclude(findings, own);
+                Supervisor supervisor = supervisor(territory);
+                // The command's own servers need no clean-up, so a signal waits only for the findings.
+                Interruption interruption = startsServers() && isSupervised() ? new Interruption() : null;
+                try (interruption) {
+                    Findings findings = check.run(cluster, opened, territory, own, supervisor);
+                    findings.add(supervisor);
+                    findings.option("server", server);
+                    return conclude(findings, own);
+                }
             }
         }
     }

@@ -50,6 +50,11 @@ final class FencingCommand extends CheckCommand {
     private boolean isShown;
 
     @Override
+    boolean isSupervised() {
+        return false;
+    }
+
+    @Override
     int run() throws IOException, InterruptedException {
         require(runs > 0 && batch > 0 && ttl > 0 && pause > 0, "counts and times must be positive");
         require(target.equals("stele"), "fencing supports only --target stele");
@@ -57,7 +62,7 @@ final class FencingCommand extends CheckCommand {
         Consumer<Integer> progress = done -> print("runs " + Figures.count(done) + " of " + Figures.count(runs));
         Claim claim =
                 Claim.under("stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
-        Check check = (cluster, opened, territory, own) ->
+        Check check = (cluster, opened, territory, own, supervisor) ->
                 report(plan, FencingRun.run(plan, territory.prefix(), cluster.endpoints(), progress));
         return passes(null, claim, check) && isShown ? 0 : 1;
     }

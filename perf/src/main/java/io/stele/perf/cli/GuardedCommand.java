@@ -3,6 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.guard.Claim;
 import io.stele.perf.guard.Interruption;
 import io.stele.perf.guard.Territory;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.SystemClock;
 import io.stele.perf.load.Target;
 import java.io.IOException;
@@ -41,6 +42,10 @@ abstract class GuardedCommand extends ConsoleCommand {
 
     final Territory claim(Target target, Claim claim) {
         return Territory.claim(target, claim, new SystemClock(), console().err()::println);
+    }
+
+    final Supervisor supervisor(Territory territory) {
+        return new Supervisor(new SystemClock(), territory, startsServers());
     }
 
     final void requirePrefix(String flag, String prefix) {

@@ -6,16 +6,19 @@ import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.ObjectPlan;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.report.Figures;
+import io.stele.perf.report.Findings;
 import io.stele.perf.report.TextTable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
@@ -99,6 +102,8 @@ final class KubernetesCommand extends GuardedCommand {
     @Mixin
     private AccessOptions access;
 
+    private record Replay(ObjectPlan plan, Supervisor supervisor) {}
+
     @Override
     int run() throws IOException, InterruptedException {
         require(
@@ -115,8 +120,8 @@ final class KubernetesCommand extends GuardedCommand {
         Closeable cleanUp = () -> CloseHelper.closeAll(opened);
         try (cleanUp) {
             List<ServerMemory> memories = new ArrayList<>();
-            List<ObjectPlan> plans = new ArrayList<>();
-            List<ObjectPlan> warmUps = new ArrayList<>();
+            List<Replay> plans = new ArrayList<>();
+            List<Replay> warmUps = new ArrayList<>();
             for (String server : servers) {
                 Target target = closedFirst(
                         opened, console().open("etcd", new AccessOptions.Connection(List.of(server), login)));
@@ -126,13 +131,18 @@ final class KubernetesCommand extends GuardedCommand {
                 memories.add(closedFirst(opened, ServerMemory.of(server.equals(peer) ? peerPid : pid, server)));
             }
             replay(warmUps, servers, login, memories);
+            if (isStopped(warmUps)) {
+                printValidity(warmUps);
+                return 1;
+            }
             memories.forEach(ServerMemory::reset);
             List<KubernetesResult> results = replay(plans, servers, login, memories);
             print(servers, results);
             if (!compacts) {
                 print("The run did not compact. " + Territory.WHOLE_STORE_FLAG + " allows that on a test cluster.");
             }
-            return results.get(0).differences().isEmpty() ? 0 : 1;
+            printValidity(plans);
+            return !isStopped(plans) && results.get(0).differences().isEmpty() ? 0 : 1;
         }
     }
 
@@ -141,22 +151,37 @@ final class KubernetesCommand extends GuardedCommand {
         return resource;
     }
 
-    private ObjectPlan plan(Territory territory, int count) {
-        return new ObjectPlan(
+    private Replay plan(Territory territory, int count) {
+        ObjectPlan plan = new ObjectPlan(
                 territory.prefix(), count, valueSize, watchers, inFlight, limit, lists, territory.lease(0), compacts);
+        return new Replay(plan, supervisor(territory));
+    }
+
+    private static boolean isStopped(List<Replay> plans) {
+        return plans.stream().anyMatch(each -> each.supervisor().isStopped());
+    }
+
+    private void printValidity(List<Replay> plans) {
+        Findings findings = new Findings(spec.name(), Map.of());
+        plans.forEach(each -> findings.add(each.supervisor()));
+        findings.print(out());
     }
 
     private static List<KubernetesResult> replay(
-            List<ObjectPlan> plans, List<String> servers, Access login, List<ServerMemory> memories)
+            List<Replay> plans, List<String> servers, Access login, List<ServerMemory> memories)
             throws InterruptedException {
         List<KubernetesRun> runs = new ArrayList<>();
         try {
             for (int i = 0; i < servers.size(); i++) {
-                runs.add(new KubernetesRun(plans.get(i), servers.get(i), login, memories.get(i)));
+                Replay each = plans.get(i);
+                runs.add(new KubernetesRun(each.plan(), servers.get(i), login, memories.get(i), each.supervisor()));
             }
             for (KubernetesRun.Phase phase : KubernetesRun.Phase.values()) {
                 for (KubernetesRun run : runs) {
                     run.run(phase);
+                    if (isStopped(plans)) {
+                        return runs.stream().map(KubernetesRun::result).toList();
+                    }
                 }
             }
             return runs.stream().map(KubernetesRun::finish).toList();

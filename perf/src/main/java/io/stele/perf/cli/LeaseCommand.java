@@ -5,6 +5,7 @@ import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
 import io.stele.perf.load.Permit;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import java.io.IOException;
@@ -69,8 +70,9 @@ final class LeaseCommand extends CheckCommand {
         require(leases > 0 && ttl > 0 && connections > 0 && inFlight > 0, "counts and times must be positive");
         require(kills == 0 || members > 1, "--kills needs --members");
         int electionMs = electionTimeoutMs > 0 ? electionTimeoutMs : target.equals("etcd") ? 1000 : 250;
-        Claim claim = Claim.under("lease/", "\\d{10}", leases, (double) leases * Permit.storedBytes(KEY_LENGTH, 0));
-        Check check = (cluster, opened, territory, own) -> {
+        Claim claim = Claim.under("lease/", "\\d{10}", leases, (double) leases * Permit.storedBytes(KEY_LENGTH, 0))
+                .withKeys(leases, KEY_LENGTH);
+        Check check = (cluster, opened, territory, own, supervisor) -> {
             LeasePlan plan = new LeasePlan(
                     territory.prefix(),
                     territory.lease(0),
@@ -82,15 +84,17 @@ final class LeaseCommand extends CheckCommand {
                     kills,
                     (int) killEvery.toSeconds(),
                     electionMs + SECOND_MS);
-            return report(plan, LeaseRun.run(plan, target, cluster.access(), cluster.endpoints(), () -> {
+            LeaseRun.Trouble kill = () -> {
                 own.killLeader();
                 print("leader killed " + own.count() + " of " + kills);
-            }));
+            };
+            LeaseResult result = LeaseRun.run(plan, target, cluster.access(), cluster.endpoints(), kill, supervisor);
+            return report(plan, result, supervisor);
         };
         return passes(access, claim, check) ? 0 : 1;
     }
 
-    private Findings report(LeasePlan plan, LeaseResult result) {
+    private Findings report(LeasePlan plan, LeaseResult result, Supervisor supervisor) {
         Map<String, String> options = new LinkedHashMap<>();
         options.put("target", target);
         options.put("leases", Figures.count(leases));
@@ -98,13 +102,17 @@ final class LeaseCommand extends CheckCommand {
         options.put("members", String.valueOf(members));
         options.put("kills", String.valueOf(kills));
         Findings findings = new Findings("leases " + target, options);
+        long granted = result.grants().getTotalCount();
         findings.figure(
                 "granted",
-                Figures.count(leases) + " of " + result.ttl() + " s, each with a key, in "
-                        + Figures.time(result.grantNs()) + " (" + rate(result.grantNs()) + "); grant "
+                Figures.count(granted) + " of " + result.ttl() + " s, each with a key, in "
+                        + Figures.time(result.grantNs()) + " (" + rate(granted, result.grantNs()) + "); grant "
                         + Findings.times(result.grants()));
-        findings.figure(
-                "renewed", "all once in " + Figures.time(result.burstNs()) + " (" + rate(result.burstNs()) + ")");
+        if (result.burstNs() > 0) {
+            findings.figure(
+                    "renewed",
+                    "all once in " + Figures.time(result.burstNs()) + " (" + rate(leases, result.burstNs()) + ")");
+        }
         findings.figure(
                 "kept alive",
                 Figures.count(result.renewals().getTotalCount()) + " renewals, failed "
@@ -120,7 +128,7 @@ final class LeaseCommand extends CheckCommand {
         findings.figure(
                 "ended",
                 Figures.count(result.expired()) + "; seen after their time " + Findings.times(result.beyond()));
-        if (result.violations().isEmpty()) {
+        if (!supervisor.isStopped() && result.violations().isEmpty()) {
             findings.figure(
                     "verified",
                     "none ended before its time, none outlived it by more than " + plan.graceMs()
@@ -133,10 +141,14 @@ final class LeaseCommand extends CheckCommand {
         if (kills == 0 && result.failedRenewals() > 0) {
             findings.violations(List.of(Figures.count(result.failedRenewals()) + " renewals failed"));
         }
+        // A generator that was paused or too slow loses leases by itself.
+        if (kills == 0 && result.unrenewed() > 0 && supervisor.invalid().isEmpty()) {
+            findings.violations(List.of(Figures.count(result.unrenewed()) + " leases were not renewed in time"));
+        }
         return findings;
     }
 
-    private String rate(long ns) {
-        return Figures.count(leases / (ns / 1e9)) + "/s";
+    private static String rate(long count, long ns) {
+        return Figures.count(count / (Math.max(1, ns) / 1e9)) + "/s";
     }
 }

@@ -6,6 +6,7 @@ import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
 import io.stele.perf.load.Permit;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.ServerMemory;
@@ -64,29 +65,33 @@ final class ListsCommand extends GuardedCommand {
     private AccessOptions access;
 
     @Override
-    int run() throws InterruptedException {
+    int run() {
         require(lists > 0 && keys > 0 && valueSize > 0 && puts > 0, "counts and lengths must be positive");
         AccessOptions.Connection cluster = access.connection();
         endpoint = cluster.endpoints().get(0);
         double bytes = (double) keys * Permit.storedBytes(KEY_LENGTH, valueSize)
                 + 2.0 * ALONE_MS / 1000 * puts * Permit.storedBytes(KEY_LENGTH, ListsRun.PUT_LENGTH);
+        Claim claim = Claim.under("lists/", "(listed|beside)/\\d+", 0, bytes)
+                .withKeys((long) keys + ListsRun.PUT_KEYS, KEY_LENGTH);
         try (Target target = console().open("etcd", cluster);
-                Territory territory = claim(target, Claim.under("lists/", "(listed|beside)/\\d+", 0, bytes));
+                Territory territory = claim(target, claim);
                 ServerMemory memory = ServerMemory.of(pid, endpoint)) {
             print(target.describe());
             ListsPlan plan = new ListsPlan(territory.prefix(), keys, valueSize, lists, stream, puts, ALONE_MS);
-            ListsResult result = ListsRun.run(plan, endpoint, cluster.access(), memory);
-            print(result);
-            return result.wrongLists() == 0 ? 0 : 1;
+            Supervisor supervisor = supervisor(territory);
+            Findings findings = report(ListsRun.run(plan, endpoint, cluster.access(), memory, supervisor));
+            findings.add(supervisor);
+            findings.print(out());
+            return findings.isClean() ? 0 : 1;
         }
     }
 
-    private void print(ListsResult result) {
+    private Findings report(ListsResult result) {
         Findings findings = new Findings("lists", Map.of());
         findings.figure(
                 "lists",
-                Figures.count(lists) + " of " + Figures.bytes(result.listBytes()) + " at once; "
-                        + Findings.times(result.listTimes()));
+                Figures.count(result.listTimes().getTotalCount()) + " of " + Figures.bytes(result.listBytes())
+                        + " at once; " + Findings.times(result.listTimes()));
         findings.figure("puts alone", Findings.times(result.putsBefore()));
         findings.figure("puts beside", Findings.times(result.putsBeside()));
         findings.figure("resident", grown(result.residentBefore(), result.residentMax()));
@@ -94,7 +99,7 @@ final class ListsCommand extends GuardedCommand {
         if (result.wrongLists() > 0) {
             findings.violations(List.of(result.wrongLists() + " lists were wrong: " + result.firstWrong()));
         }
-        findings.print(out());
+        return findings;
     }
 
     private static String grown(long before, long most) {

@@ -4,6 +4,7 @@ import io.stele.perf.guard.Claim;
 import io.stele.perf.guard.Territory;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Session;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.platform.ServerMemory;
@@ -112,11 +113,13 @@ final class WatchCommand extends CheckCommand {
         require(killEvery.isZero() || members > 1, "--kill-every needs --members");
         double puts =
                 (double) behind + (double) rate * (double) duration.plus(warmUp).toSeconds();
-        Claim claim = Claim.under("watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize));
-        Check check = (cluster, opened, territory, own) -> report(
+        Claim claim = Claim.under("watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize))
+                .withKeys(keys, KEY_LENGTH);
+        Check check = (cluster, opened, territory, own, supervisor) -> report(
                 own == null
-                        ? runOnOthers(plan(territory), cluster, opened)
-                        : WatchRun.run(plan(territory), target, cluster.access(), own, own::put));
+                        ? runOnOthers(plan(territory), cluster, opened, supervisor)
+                        : WatchRun.run(plan(territory), target, cluster.access(), own, own::put, supervisor),
+                supervisor.isStopped());
         return passes(access, claim, check) ? 0 : 1;
     }
 
@@ -138,21 +141,22 @@ final class WatchCommand extends CheckCommand {
                 (int) killEvery.toSeconds());
     }
 
-    private WatchResult runOnOthers(WatchPlan plan, AccessOptions.Connection cluster, Target opened)
+    private WatchResult runOnOthers(
+            WatchPlan plan, AccessOptions.Connection cluster, Target opened, Supervisor supervisor)
             throws InterruptedException {
         List<ServerMemory> memories = cluster.endpoints().stream()
                 .map(each -> ServerMemory.of(0, each))
                 .toList();
         try (Session session = opened.connect()) {
-
             Putter puts = (key, value, completion) -> session.put(key, value, 0, value.length, completion);
-            return WatchRun.run(plan, target, cluster.access(), WatchedServers.at(cluster.endpoints(), memories), puts);
+            return WatchRun.run(
+                    plan, target, cluster.access(), WatchedServers.at(cluster.endpoints(), memories), puts, supervisor);
         } finally {
             memories.forEach(ServerMemory::close);
         }
     }
 
-    private Findings report(WatchResult result) {
+    private Findings report(WatchResult result, boolean isStopped) {
         Map<String, String> options = new LinkedHashMap<>();
         options.put("watchers of all keys", Figures.count(watchers));
         options.put("watchers of one key", Figures.count(keyWatchers));
@@ -201,8 +205,10 @@ final class WatchCommand extends CheckCommand {
                 "events",
                 Figures.count(result.events()) + "; lag of those that never stalled " + Findings.times(result.lag()));
         findings.latency("lag", result.lag());
-        findings.figure("settled", Figures.time(result.settledNs()) + " after the last put");
-        if (result.violations().isEmpty()) {
+        if (!isStopped) {
+            findings.figure("settled", Figures.time(result.settledNs()) + " after the last put");
+        }
+        if (!isStopped && result.violations().isEmpty()) {
             findings.figure("verified", "every watcher's events are the log's, once and in order");
         }
         findings.violations(result.violations());

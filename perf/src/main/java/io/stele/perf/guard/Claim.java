@@ -25,6 +25,11 @@ public record Claim(String prefix, boolean mayMove, String shape, int leases, do
         return new Claim(newPrefix(parent), true, shape, leases, bytes);
     }
 
+    /** The same claim for a run that creates so many keys through its permit. */
+    public Claim withKeys(long count, int length) {
+        return new Claim(prefix, mayMove, shape, leases, bytes, count, length);
+    }
+
     /** Unseeded, because generators with the same options must choose differently. */
     public static String newPrefix(String parent) {
         StringBuilder prefix = new StringBuilder(parent);

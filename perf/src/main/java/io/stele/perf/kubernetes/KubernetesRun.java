@@ -10,6 +10,7 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Reason;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.platform.ServerMemory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +86,8 @@ public final class KubernetesRun implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
+    private final ExecutorService background = Executors.newSingleThreadExecutor();
+    private final Supervisor supervisor;
     private long lease;
     private long compactVersion;
     private long compactNext;
@@ -94,11 +99,15 @@ public final class KubernetesRun implements AutoCloseable {
                 false,
                 "(pods|events)/default/object-\\d{8}|" + COMPACT_KEY,
                 2 * (objects / LEASED_OBJECTS_MAX + 1),
-                2.0 * objects * Permit.storedBytes(prefix.length() + NAME_LENGTH_MAX, valueLength));
+                2.0 * objects * Permit.storedBytes(prefix.length() + NAME_LENGTH_MAX, valueLength),
+                objects,
+                prefix.length() + NAME_LENGTH_MAX);
     }
 
     /** The server must have no objects under the plan's prefix. */
-    public KubernetesRun(ObjectPlan plan, String endpoint, Access access, ServerMemory memory) {
+    public KubernetesRun(ObjectPlan plan, String endpoint, Access access, ServerMemory memory, Supervisor supervisor)
+            throws InterruptedException {
+        this.supervisor = supervisor;
         this.plan = plan;
         this.memory = memory;
         bytes = new ObjectBytes(plan.prefix(), plan.valueLength());
@@ -108,7 +117,7 @@ public final class KubernetesRun implements AutoCloseable {
         reader = new ApiServer(endpoint, access);
         lists = new ObjectLists(reader, bytes, plan.objects(), differences);
         ByteString prefix = ByteString.copyFromUtf8(plan.prefix());
-        RangeResponse before = reader.count(prefix, ObjectBytes.end(prefix)).join();
+        RangeResponse before = Pacing.await(reader.count(prefix, ObjectBytes.end(prefix)));
         long fromRevision = before.getHeader().getRevision() + 1;
         for (int i = 0; i <= plan.watchers(); i++) {
             ApiServer server = new ApiServer(endpoint, access);
@@ -118,14 +127,20 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
-    /** Runs one phase, and returns when the watchers have seen all its writes. */
-    public void run(Phase phase) throws InterruptedException {
+    /** Runs one phase, and returns when the watchers have seen all its writes or the run has stopped. */
+    public void run(Phase phase) {
         watches.forEach(watch -> watch.lag(time("watch lag of " + phase.label() + "s")));
         var bookmarks = clock.scheduleAtFixedRate(
                 () -> watches.forEach(ObjectWatch::askForBookmark),
                 BOOKMARK_INTERVAL_MS,
                 BOOKMARK_INTERVAL_MS,
                 TimeUnit.MILLISECONDS);
+        int slots = phase == Phase.LIST ? 1 : plan.inFlight();
+        supervisor.run(() -> supervisor.measure(phase.label(), 0, slots, () -> perform(phase)));
+        bookmarks.cancel(false);
+    }
+
+    private void perform(Phase phase) throws InterruptedException {
         switch (phase) {
             case CREATE -> create();
             case UPDATE -> update();
@@ -133,7 +148,6 @@ public final class KubernetesRun implements AutoCloseable {
             case DELETE -> delete();
         }
         awaitWatches();
-        bookmarks.cancel(false);
     }
 
     private void create() throws InterruptedException {
@@ -147,24 +161,31 @@ public final class KubernetesRun implements AutoCloseable {
     private void update() throws InterruptedException {
         compactNext = lastRevision.get();
         CompletableFuture<Void> over = new CompletableFuture<>();
-        CompletableFuture<Void> lister = CompletableFuture.runAsync(() -> listUntil(over));
+        Future<?> lister = background.submit(() -> {
+            listUntil(over);
+            return null;
+        });
         var compactor = clock.scheduleWithFixedDelay(
                 this::compact, COMPACT_INTERVAL_MS, COMPACT_INTERVAL_MS, TimeUnit.MILLISECONDS);
         long beginNs = System.nanoTime();
-        for (int i = 0; i < plan.objects(); i++) {
-            int object = (int) (i * 7_919L % plan.objects());
-            if (i % STALE_INTERVAL == 0) {
-                updateStale(object);
+        try {
+            for (int i = 0; i < plan.objects(); i++) {
+                int object = (int) (i * 7_919L % plan.objects());
+                if (i % STALE_INTERVAL == 0) {
+                    updateStale(object);
+                }
+                write(object, 1, "update");
             }
-            write(object, 1, "update");
+            drain("update", plan.objects(), beginNs);
+        } finally {
+            compactor.cancel(false);
+            over.complete(null);
         }
-        drain("update", plan.objects(), beginNs);
-        compactor.cancel(false);
-        over.complete(null);
-        lister.join();
+        Pacing.await(lister, plan.objects() / plan.pageLimit() + 2);
+        Pacing.await(clock.submit(this::throwIfFailed)); // runs after a compaction that is under way
     }
 
-    private void list() {
+    private void list() throws InterruptedException {
         for (int i = 0; i < plan.lists(); i++) {
             lists.paged(plan.pageLimit(), time("page"), time("paged list"));
             lists.full(time("full list"));
@@ -187,6 +208,8 @@ public final class KubernetesRun implements AutoCloseable {
         Histogram times = time(what);
         long leaseId = Resource.of(object) == Resource.EVENTS && generation >= 0 ? leaseOf(object) : 0;
         ByteString key = bytes.key(object);
+        Runnable onEnded = supervisor.admit(
+                generation == WriteLog.DELETED ? 0 : Permit.storedBytes(key.size(), plan.valueLength()));
         long sentNs = System.nanoTime();
         long revision = log.revision(object);
         CompletableFuture<TxnResponse> answer;
@@ -204,6 +227,7 @@ public final class KubernetesRun implements AutoCloseable {
                 times.recordValue(System.nanoTime() - sentNs);
                 onWritten(object, generation, response);
             }
+            onEnded.run();
             permits.release();
         });
     }
@@ -219,13 +243,10 @@ public final class KubernetesRun implements AutoCloseable {
     }
 
     /** An update with a stale revision, which must fail and return the current version. */
-    private void updateStale(int object) {
-        TxnResponse response = writer.update(
-                        bytes.key(object),
-                        log.revision(object) - 1,
-                        bytes.value(object, STALE_GENERATION, System.nanoTime()),
-                        0)
-                .join();
+    private void updateStale(int object) throws InterruptedException {
+        ByteString value = bytes.value(object, STALE_GENERATION, System.nanoTime());
+        TxnResponse response = Pacing.await(
+                supervisor.send(0, () -> writer.update(bytes.key(object), log.revision(object) - 1, value, 0)));
         if (response.getSucceeded()) {
             differences.add("an update of a stale version succeeded: object " + object);
             return;
@@ -237,16 +258,16 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
-    private long leaseOf(int object) {
+    private long leaseOf(int object) throws InterruptedException {
         if (object / LEASED_OBJECTS_MAX != (object - 10) / LEASED_OBJECTS_MAX || lease == 0) {
-            lease = writer.grant(lease == 0 ? plan.firstLease() : lease + 1, EVENT_TTL_SECONDS)
-                    .join()
+            long id = lease == 0 ? plan.firstLease() : lease + 1;
+            lease = Pacing.await(supervisor.send(0, () -> writer.grant(id, EVENT_TTL_SECONDS)))
                     .getID();
         }
         return lease;
     }
 
-    private void listUntil(CompletableFuture<Void> over) {
+    private void listUntil(CompletableFuture<Void> over) throws InterruptedException {
         while (!over.isDone()) {
             lists.paged(plan.pageLimit(), time("page beside updates"), time("paged list beside updates"));
             lists.full(time("full list beside updates"));
@@ -294,7 +315,7 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
-    private ConcurrentHistogram time(String what) {
+    private synchronized ConcurrentHistogram time(String what) {
         return histograms.computeIfAbsent(what, name -> Pacing.latencies());
     }
 
@@ -321,13 +342,20 @@ public final class KubernetesRun implements AutoCloseable {
         return 0;
     }
 
-    /** Checks all lists and events against the writes, and returns the result. */
+    /** Checks all lists and events against the writes, unless the run has stopped, and returns the result. */
     public KubernetesResult finish() {
-        lists.full(time("last list"));
-        watches.forEach(watch -> watch.verify(log));
-        lists.verify(log);
+        supervisor.run(() -> {
+            lists.full(time("last list"));
+            watches.forEach(watch -> watch.verify(log));
+            lists.verify(log);
+        });
+        return result();
+    }
+
+    /** The figures so far, and the differences that have been seen. */
+    public synchronized KubernetesResult result() {
         return new KubernetesResult(
-                histograms,
+                new LinkedHashMap<>(histograms),
                 rates,
                 memory.residentMax(),
                 memory.heldMax(),
@@ -339,6 +367,7 @@ public final class KubernetesRun implements AutoCloseable {
     @Override
     public void close() {
         clock.shutdownNow();
+        background.shutdownNow();
         watches.forEach(ObjectWatch::close);
         watchServers.forEach(ApiServer::close);
         reader.close();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.mvccpb.KeyValue;
+import io.stele.perf.load.Pacing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -33,9 +34,9 @@ final class ObjectLists {
         end = ObjectBytes.end(from);
     }
 
-    void full(Histogram times) {
+    void full(Histogram times) throws InterruptedException {
         long beginNs = System.nanoTime();
-        RangeResponse response = server.list(from, end, 0, 0).join();
+        RangeResponse response = Pacing.await(server.list(from, end, 0, 0));
         times.recordValue(System.nanoTime() - beginNs);
         long[] revisions = new long[objects];
         take(response, revisions);
@@ -46,7 +47,7 @@ final class ObjectLists {
     }
 
     /** Uses limit and continue: later pages are read at the first page's revision. */
-    void paged(int limit, Histogram pages, Histogram whole) {
+    void paged(int limit, Histogram pages, Histogram whole) throws InterruptedException {
         long beginNs = System.nanoTime();
         long[] revisions = new long[objects];
         ByteString key = from;
@@ -56,7 +57,7 @@ final class ObjectLists {
             long pageNs = System.nanoTime();
             RangeResponse response;
             try {
-                response = server.list(key, end, limit, revision).join();
+                response = Pacing.await(server.list(key, end, limit, revision));
             } catch (CompletionException e) {
                 if (revision != 0 && Status.fromThrowable(e.getCause()).getCode() == Status.Code.OUT_OF_RANGE) {
                     expiredCount++; // 410 Gone: the client starts again

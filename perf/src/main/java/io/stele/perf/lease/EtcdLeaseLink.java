@@ -40,6 +40,7 @@ final class EtcdLeaseLink implements LeaseLink {
     private final ManagedChannel channel;
     private final Map<Long, CompletableFuture<Long>> renewals = new ConcurrentHashMap<>();
     private StreamObserver<LeaseKeepAliveRequest> stream;
+    private volatile Throwable lost;
 
     EtcdLeaseLink(LeasePlan plan, List<String> endpoints, Access access, int number) {
         this.plan = plan;
@@ -92,8 +93,13 @@ final class EtcdLeaseLink implements LeaseLink {
 
     @Override
     public CompletableFuture<Long> keepAlive(int number) {
-        CompletableFuture<Long> result = new CompletableFuture<>();
-        renewals.put(plan.firstId() + number, result);
+        // A slow server may still owe the reply to the previous renewal.
+        CompletableFuture<Long> result =
+                renewals.computeIfAbsent(plan.firstId() + number, id -> new CompletableFuture<>());
+        if (lost != null) {
+            result.completeExceptionally(lost);
+            return result;
+        }
         synchronized (this) {
             stream.onNext(LeaseKeepAliveRequest.newBuilder()
                     .setID(plan.firstId() + number)
@@ -125,6 +131,7 @@ final class EtcdLeaseLink implements LeaseLink {
     }
 
     private void fail(Throwable thrown) {
+        lost = thrown;
         renewals.values().forEach(renewal -> renewal.completeExceptionally(thrown));
     }
 

@@ -9,7 +9,7 @@ import org.HdrHistogram.Histogram;
  * @param ttl the granted seconds
  * @param grantNs the time to grant all leases and put their keys
  * @param grants their latencies
- * @param burstNs the time to renew all leases once at full speed
+ * @param burstNs the time to renew all leases once at full speed; 0 if the run stopped before that
  * @param renewals latencies of the periodic renewals, from when each was due
  * @param failedRenewals renewals without a response
  * @param unrenewed leases that expired because no renewal succeeded in time

@@ -4,13 +4,16 @@ import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Histograms;
 import io.stele.perf.load.Pacing;
-import io.stele.perf.load.Phase;
+import io.stele.perf.load.Permit;
 import io.stele.perf.load.Reason;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.process.ProcessPauses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,8 +44,14 @@ public final class LeaseRun {
     private final AtomicLong failed = new AtomicLong();
     private final AtomicLong ttl = new AtomicLong();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final Supervisor supervisor;
+    private final ExecutorService faults = Executors.newSingleThreadExecutor();
+    private final Histogram grants = Pacing.latencies();
+    private final Histogram burst = Pacing.latencies();
+    private final Histogram periodic = Pacing.latencies();
     private volatile boolean isOver;
-    private volatile Histogram latency = Pacing.latencies();
+    private long grantNs;
+    private long burstNs;
 
     /** A fault, injected once for each kill of the plan while the leases are kept alive. */
     @FunctionalInterface
@@ -50,61 +59,67 @@ public final class LeaseRun {
         void make() throws InterruptedException;
     }
 
-    private LeaseRun(LeasePlan plan, IntFunction<LeaseLink> factory, Trouble trouble) {
+    private LeaseRun(LeasePlan plan, IntFunction<LeaseLink> factory, Trouble trouble, Supervisor supervisor) {
         this.plan = plan;
         this.factory = factory;
         this.trouble = trouble;
+        this.supervisor = supervisor;
         ledger = new LeaseLedger(plan.leases(), pauses);
         permits = new Semaphore(plan.inFlight());
     }
 
     /** Runs against a store that has none of these leases. The target is {@code stele} or {@code etcd}. */
-    public static LeaseResult run(LeasePlan plan, String target, Access access, List<String> endpoints, Trouble trouble)
-            throws InterruptedException {
+    public static LeaseResult run(
+            LeasePlan plan,
+            String target,
+            Access access,
+            List<String> endpoints,
+            Trouble trouble,
+            Supervisor supervisor) {
         IntFunction<LeaseLink> factory = switch (target) {
             case "stele" -> number -> new SteleLeaseLink(plan, endpoints, access, number);
             case "etcd" -> number -> new EtcdLeaseLink(plan, endpoints, access, number);
             default -> throw new BenchException("unknown target '" + target + "'");
         };
-        LeaseRun run = new LeaseRun(plan, factory, trouble);
+        LeaseRun run = new LeaseRun(plan, factory, trouble, supervisor);
         try {
             return run.run();
         } finally {
             run.isOver = true;
+            run.faults.shutdownNow();
             run.pauses.close();
             run.links.forEach(LeaseLink::close);
         }
     }
 
-    private LeaseResult run() throws InterruptedException {
+    private void keepAndVerify() throws InterruptedException {
         for (int i = 0; i < plan.connections(); i++) {
             links.add(factory.apply(i));
         }
         links.get(0).watchDeletions(lease -> ledger.onEnded(lease, System.nanoTime()));
         askForTerm();
-        long beginNs = System.nanoTime();
-        grantAll();
-        long grantNs = System.nanoTime() - beginNs;
-        Histogram grants = takeLatency();
-        beginNs = System.nanoTime();
-        for (int lease = 0; lease < plan.leases(); lease++) {
-            renew(lease, System.nanoTime());
+        try {
+            supervisor.measure("granted", 0, plan.inFlight(), this::timeGrants);
+            supervisor.measure("renewed", 0, plan.inFlight(), this::renewAll);
+            long rate = Math.max(1, (long) plan.leases() * ROUNDS_PER_TTL / ttl.get());
+            supervisor.measure("kept alive", rate, plan.inFlight(), this::keepAlive);
+        } finally {
+            ledger.onAbandoned();
         }
-        drain();
-        long burstNs = System.nanoTime() - beginNs;
-        Histogram burst = takeLatency();
-        keepAlive();
-        Histogram renewals = plan.seconds() == 0 && plan.kills() == 0 ? burst : takeLatency();
-        ledger.onAbandoned();
-        awaitEnds();
+        supervisor.measure("ended", 0, 1, this::awaitEnds);
         askForTermAgain();
         ledger.checkLate(TimeUnit.MILLISECONDS.toNanos(plan.graceMs()));
+    }
+
+    private LeaseResult run() {
+        supervisor.run(this::keepAndVerify);
+        Histogram renewals = plan.seconds() == 0 && plan.kills() == 0 ? burst : periodic;
         return new LeaseResult(
                 ttl.get(),
                 grantNs,
-                grants,
+                grants.copy(),
                 burstNs,
-                renewals,
+                renewals.copy(),
                 failed.get(),
                 ledger.unrenewedCount(),
                 ledger.endedCount(),
@@ -115,10 +130,22 @@ public final class LeaseRun {
                 ledger.violations());
     }
 
-    private Histogram takeLatency() {
-        Histogram taken = latency;
-        latency = Pacing.latencies();
-        return taken;
+    private void timeGrants() throws InterruptedException {
+        long beginNs = System.nanoTime();
+        try {
+            grantAll();
+        } finally {
+            grantNs = System.nanoTime() - beginNs;
+        }
+    }
+
+    private void renewAll() throws InterruptedException {
+        long beginNs = System.nanoTime();
+        for (int lease = 0; lease < plan.leases(); lease++) {
+            renew(lease, System.nanoTime(), burst);
+        }
+        drain();
+        burstNs = System.nanoTime() - beginNs;
     }
 
     /** Polls until the link is closed. */
@@ -148,9 +175,11 @@ public final class LeaseRun {
     }
 
     private void grantAll() throws InterruptedException {
-        for (int i = 0; i < plan.leases(); i++) {
+        long bytes = Permit.storedBytes(plan.key(0).length, 0);
+        for (int i = 0; i < plan.leases() && failure.get() == null; i++) {
             int lease = i;
             Pacing.acquire(permits, 1);
+            Runnable onEnded = supervisor.admit(bytes);
             long sentNs = System.nanoTime();
             var unused = link(lease)
                     .grant(lease, plan.ttl())
@@ -159,13 +188,14 @@ public final class LeaseRun {
                         ttl.set(granted);
                         ledger.ttlNs(TimeUnit.SECONDS.toNanos(granted));
                         ledger.onRenewed(lease, sentNs, nowNs);
-                        latency.recordValue(Math.min(nowNs - sentNs, LATENCY_MAX_NS));
+                        grants.recordValue(Math.min(nowNs - sentNs, LATENCY_MAX_NS));
                         return link(lease).attach(lease);
                     })
                     .whenComplete((attached, thrown) -> {
                         if (thrown != null) {
                             failure.compareAndSet(null, thrown);
                         }
+                        onEnded.run();
                         permits.release();
                     });
         }
@@ -180,18 +210,19 @@ public final class LeaseRun {
         permits.release(plan.inFlight());
     }
 
-    private void renew(int lease, long dueNs) throws InterruptedException {
+    private void renew(int lease, long dueNs, Histogram latency) throws InterruptedException {
         Pacing.acquire(permits, 1);
         if (ledger.isEnded(lease)) {
             permits.release();
             return;
         }
+        Runnable onEnded = supervisor.admit(0);
         long sentNs = System.nanoTime();
         var unused = link(lease).keepAlive(lease).whenComplete((left, thrown) -> {
             long nowNs = System.nanoTime();
             if (thrown != null) {
                 failed.incrementAndGet();
-                latency.recordValue(Histograms.clamped(Math.max(Phase.TIMEOUT_NS, nowNs - dueNs)));
+                latency.recordValue(Histograms.failed(nowNs - dueNs));
                 ledger.onUnknown(lease, nowNs);
             } else if (left <= 0) {
                 ledger.onEnded(lease, nowNs);
@@ -199,6 +230,7 @@ public final class LeaseRun {
                 ledger.onRenewed(lease, sentNs, nowNs);
                 latency.recordValue(Histograms.clamped(nowNs - dueNs)); // the last renewal may be early
             }
+            onEnded.run();
             permits.release();
         });
     }
@@ -208,7 +240,7 @@ public final class LeaseRun {
      * follows the last fault, so that leases expire one by one and not all at the deadline that the new leader set.
      */
     private void keepAlive() throws InterruptedException {
-        CompletableFuture<Void> end = CompletableFuture.runAsync(this::makeTrouble);
+        CompletableFuture<Void> end = CompletableFuture.runAsync(this::makeTrouble, faults);
         long roundNs = TimeUnit.SECONDS.toNanos(ttl.get()) / ROUNDS_PER_TTL;
         long beginNs = System.nanoTime();
         for (long i = 0; !end.isDone(); i++) {
@@ -221,7 +253,7 @@ public final class LeaseRun {
                     throw new InterruptedException();
                 }
             }
-            renew(lease, dueNs);
+            renew(lease, dueNs, periodic);
         }
         drain();
         try {

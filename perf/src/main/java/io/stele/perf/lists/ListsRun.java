@@ -11,11 +11,16 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.PutResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.GrpcAnswer;
+import io.stele.perf.load.Histograms;
 import io.stele.perf.load.Pacing;
+import io.stele.perf.load.Permit;
+import io.stele.perf.load.Reason;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.platform.ServerMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,13 +30,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Measures concurrent large lists, and the latency of puts beside them. */
 public final class ListsRun {
     public static final int PUT_LENGTH = 256;
+    public static final int PUT_KEYS = 1_000;
 
     private static final int LOAD_IN_FLIGHT = 64;
     private static final int WINDOW = 1 << 20;
@@ -47,12 +51,22 @@ public final class ListsRun {
     private final EventLoopGroup putLoop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("lists-puts", true), NioIoHandler.newFactory());
 
-    private ListsRun(ListsPlan plan, String endpoint, Access access, ServerMemory memory) {
+    private final Supervisor supervisor;
+    private final Histogram before = Pacing.latencies();
+    private final Histogram beside = Pacing.latencies();
+    private final Histogram times = Pacing.latencies();
+    private final List<CompletableFuture<Long>> lists = new ArrayList<>();
+    private long expected;
+    private long residentBefore;
+    private long heldBefore;
+
+    private ListsRun(ListsPlan plan, String endpoint, Access access, ServerMemory memory, Supervisor supervisor) {
         this.plan = plan;
         listed = plan.prefix() + "listed/";
         this.endpoint = endpoint;
         this.access = access;
         this.memory = memory;
+        this.supervisor = supervisor;
         byte[] end = listed.getBytes(StandardCharsets.UTF_8);
         end[end.length - 1]++;
         request = RangeRequest.newBuilder()
@@ -62,9 +76,9 @@ public final class ListsRun {
     }
 
     /** Loads the keys, then measures puts alone and beside the lists. */
-    public static ListsResult run(ListsPlan plan, String endpoint, Access access, ServerMemory memory)
-            throws InterruptedException {
-        ListsRun run = new ListsRun(plan, endpoint, access, memory);
+    public static ListsResult run(
+            ListsPlan plan, String endpoint, Access access, ServerMemory memory, Supervisor supervisor) {
+        ListsRun run = new ListsRun(plan, endpoint, access, memory, supervisor);
         try {
             return run.run();
         } finally {
@@ -73,28 +87,41 @@ public final class ListsRun {
         }
     }
 
-    private ListsResult run() throws InterruptedException {
+    private void loadAndList() throws InterruptedException {
         KVGrpc.KVStub kv =
                 KVGrpc.newStub(opened(channel().eventLoopGroup(putLoop).channelType(NioSocketChannel.class)));
         load(kv);
-        long expected = bytesOfOne();
-        long aloneNs = TimeUnit.MILLISECONDS.toNanos(plan.aloneMs());
-        Histogram before = puts(kv, CompletableFuture.runAsync(() -> LockSupport.parkNanos(aloneNs)));
-        memory.reset();
-        long residentBefore = memory.residentMax();
-        long heldBefore = memory.heldMax();
-        ConcurrentHistogram times = Pacing.latencies();
-        List<CompletableFuture<Long>> lists = new ArrayList<>();
+        expected = bytesOfOne();
+        puts(
+                "puts alone",
+                kv,
+                before,
+                new CompletableFuture<Void>().completeOnTimeout(null, plan.aloneMs(), TimeUnit.MILLISECONDS));
+        resetMemory();
         for (int i = 0; i < plan.lists(); i++) {
             long beginNs = System.nanoTime();
-            lists.add(BigLists.ask(connect(), request, plan.stream()).whenComplete((length, thrown) -> {
-                if (thrown == null) { // a failed list's time is not a latency
-                    times.recordValue(System.nanoTime() - beginNs);
-                }
-            }));
+            lists.add(BigLists.ask(connect(), request, plan.stream())
+                    .orTimeout(plan.lists() * Pacing.REPLY_SECONDS_MAX, TimeUnit.SECONDS) // they may be served in turn
+                    .whenComplete((length, thrown) -> {
+                        long ns = System.nanoTime() - beginNs;
+                        times.recordValue(thrown == null ? Histograms.clamped(ns) : Histograms.failed(ns));
+                    }));
         }
-        CompletableFuture<Void> all = CompletableFuture.allOf(lists.toArray(new CompletableFuture<?>[0]));
-        Histogram beside = puts(kv, all);
+        puts("lists", kv, beside, CompletableFuture.allOf(lists.toArray(new CompletableFuture<?>[0])));
+    }
+
+    private void resetMemory() {
+        memory.reset();
+        residentBefore = memory.residentMax();
+        heldBefore = memory.heldMax();
+    }
+
+    private ListsResult run() {
+        supervisor.run(this::loadAndList);
+        if (lists.isEmpty()) {
+            resetMemory();
+        }
+        lists.removeIf(list -> !list.isDone()); // a list that a stop has cut short is not wrong
         int wrong = 0;
         String firstWrong = "";
         for (CompletableFuture<Long> list : lists) {
@@ -102,15 +129,15 @@ public final class ListsRun {
             try {
                 what = list.join() == expected ? "" : "it had " + list.join() + " bytes instead of " + expected;
             } catch (CompletionException e) {
-                what = e.getCause().getMessage();
+                what = Reason.of(e);
             }
             wrong += what.isEmpty() ? 0 : 1;
             firstWrong = firstWrong.isEmpty() ? what : firstWrong;
         }
         return new ListsResult(
-                before,
-                beside,
-                times,
+                before.copy(),
+                beside.copy(),
+                times.copy(),
                 expected,
                 wrong,
                 firstWrong,
@@ -139,7 +166,6 @@ public final class ListsRun {
     }
 
     private void load(KVGrpc.KVStub kv) throws InterruptedException {
-
         byte[] value = new byte[plan.valueLength()];
         new Random(1).nextBytes(value);
         Pacing.pipeline(
@@ -148,9 +174,9 @@ public final class ListsRun {
     }
 
     /** One list on its own gives the expected length. */
-    private long bytesOfOne() {
+    private long bytesOfOne() throws InterruptedException {
         ManagedChannel channel = connect();
-        long length = BigLists.ask(channel, request, plan.stream()).join();
+        long length = Pacing.await(BigLists.ask(channel, request, plan.stream()));
         channel.shutdownNow();
         if (length < (long) plan.keys() * plan.valueLength()) {
             throw new BenchException("a list had only " + length + " bytes");
@@ -158,16 +184,21 @@ public final class ListsRun {
         return length;
     }
 
-    private Histogram puts(KVGrpc.KVStub kv, CompletableFuture<Void> over) throws InterruptedException {
+    private void puts(String name, KVGrpc.KVStub kv, Histogram latencies, CompletableFuture<Void> over)
+            throws InterruptedException {
         byte[] value = new byte[PUT_LENGTH];
-        return Pacing.paced(plan.putsPerSecond(), over, i -> put(kv, plan.prefix() + "beside/" + i % 1_000, value));
+        Supervisor.Work puts = () -> Pacing.paced(
+                plan.putsPerSecond(), over, latencies, i -> put(kv, plan.prefix() + "beside/" + i % PUT_KEYS, value));
+        supervisor.measure(name, plan.putsPerSecond(), Pacing.PACED_IN_FLIGHT_MAX, puts);
     }
 
-    private static CompletableFuture<?> put(KVGrpc.KVStub kv, String key, byte[] value) {
+    private CompletableFuture<?> put(KVGrpc.KVStub kv, String key, byte[] value) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(UnsafeByteOperations.unsafeWrap(value))
                 .build();
-        return GrpcAnswer.of(kv::put, put);
+        CompletableFuture<PutResponse> reply =
+                supervisor.send(Permit.storedBytes(key.length(), value.length), () -> GrpcAnswer.of(kv::put, put));
+        return reply.orTimeout(Pacing.REPLY_SECONDS_MAX, TimeUnit.SECONDS);
     }
 }

@@ -49,31 +49,30 @@ final class GeneratorWatch {
         busiestShare = (double) busiestNs / Math.max(PAUSE_MIN_NS, elapsedNs);
     }
 
-    List<String> reasons(Phase phase, PhaseResult result) {
+    /** The rate is 0 for a closed loop. {@code service} has each operation's time from send to reply. */
+    List<String> reasons(long rate, int slots, double seconds, boolean isBehind, Histogram service) {
         List<String> reasons = new ArrayList<>();
-        boolean isPaused = pausedNs / 1e9 > DISTURBED_SHARE_MAX * result.seconds();
+        boolean isPaused = pausedNs / 1e9 > DISTURBED_SHARE_MAX * seconds;
         if (isPaused) {
             reasons.add("the generator was paused for " + TimeUnit.NANOSECONDS.toMillis(pausedNs)
                     + " ms: run it on a host that has a core to spare");
         }
         // The client spins while it waits for a lone request, so its thread is then busy at any rate.
-        boolean wantsMore = phase.openLoop() ? result.isBehind() : phase.slots() > 1;
-        boolean isLate = !isPaused
-                && (double) lateCount
-                        > DISTURBED_SHARE_MAX * (double) result.counts().operations();
+        boolean wantsMore = rate > 0 ? isBehind : slots > 1;
+        boolean isLate = !isPaused && (double) lateCount > DISTURBED_SHARE_MAX * (double) service.getTotalCount();
         if (isLate || (wantsMore && busiestShare > BUSY_SHARE_MAX)) {
             reasons.add("the generator's CPU was the limit: run several generators, and merge their reports");
-        } else if (lacksSlots(phase, result.service())) {
-            reasons.add("the generator's limit of " + phase.slots()
+        } else if (lacksSlots(rate, slots, service)) {
+            reasons.add("the generator's limit of " + slots
                     + " outstanding requests held the rate down: raise --clients or --in-flight");
         }
         return reasons;
     }
 
     /** By Little's law. An overloaded server also fills all slots, but only after its replies have become slow. */
-    private static boolean lacksSlots(Phase phase, Histogram service) {
+    private static boolean lacksSlots(long rate, int slots, Histogram service) {
         long medianNs = service.getValueAtPercentile(50);
-        boolean isUnqueued = phase.slots() == 1 || medianNs <= UNQUEUED_RATIO_MAX * service.getMinValue();
-        return (isUnqueued ? medianNs : service.getMinValue()) / 1e9 * phase.rate() > phase.slots();
+        boolean isUnqueued = slots == 1 || medianNs <= UNQUEUED_RATIO_MAX * service.getMinValue();
+        return (isUnqueued ? medianNs : service.getMinValue()) / 1e9 * rate > slots;
     }
 }

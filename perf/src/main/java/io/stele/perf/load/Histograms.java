@@ -25,6 +25,11 @@ public final class Histograms {
         return Math.max(0, Math.min(ns, LATENCY_MAX_NS));
     }
 
+    /** The latency of a request that failed after so long. A quick refusal must not improve the percentiles. */
+    public static long failed(long ns) {
+        return clamped(Math.max(Phase.TIMEOUT_NS, ns));
+    }
+
     public static Histogram sum(Collection<Histogram> parts) {
         Histogram sum = empty();
         parts.forEach(sum::add);

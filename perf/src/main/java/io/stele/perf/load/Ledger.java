@@ -47,9 +47,9 @@ final class Ledger {
         recorders.get(laneCount).recordValue(Histograms.clamped(sinceSentNs));
     }
 
-    /** Operations that failed or were never sent. A quick refusal must not improve the percentiles. */
+    /** Operations that failed or were never sent. */
     void onLost(int lane, long sinceDueNs, long count) {
-        recorders.get(lane).recordValueWithCount(Histograms.clamped(Math.max(Phase.TIMEOUT_NS, sinceDueNs)), count);
+        recorders.get(lane).recordValueWithCount(Histograms.failed(sinceDueNs), count);
     }
 
     ErrorTally errors() {

@@ -1,9 +1,12 @@
 package io.stele.perf.load;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
@@ -12,8 +15,8 @@ import org.HdrHistogram.Histogram;
 
 /** How load is issued: at set times, or with a bound on the requests in flight. */
 public final class Pacing {
-    private static final int PACED_IN_FLIGHT_MAX = 100_000;
-    private static final long REPLY_SECONDS_MAX = 120;
+    public static final int PACED_IN_FLIGHT_MAX = 100_000;
+    public static final long REPLY_SECONDS_MAX = 120;
 
     private Pacing() {}
 
@@ -33,6 +36,22 @@ public final class Pacing {
     public static void acquire(Semaphore slots, int count) throws InterruptedException {
         if (!slots.tryAcquire(count, REPLY_SECONDS_MAX, TimeUnit.SECONDS)) {
             throw new BenchException("requests had no reply for " + REPLY_SECONDS_MAX + " s");
+        }
+    }
+
+    /** Like {@link CompletableFuture#join}, but an interrupt or a silent server ends the wait. */
+    public static <T> T await(Future<T> reply) throws InterruptedException {
+        return await(reply, 1);
+    }
+
+    /** The same for a task that sends so many requests in turn. */
+    public static <T> T await(Future<T> task, int requests) throws InterruptedException {
+        try {
+            return task.get(requests * REPLY_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new BenchException("a request had no reply for " + REPLY_SECONDS_MAX + " s", e);
         }
     }
 
@@ -62,6 +81,13 @@ public final class Pacing {
     public static Histogram paced(int putsPerSecond, Future<?> over, LongFunction<CompletableFuture<?>> put)
             throws InterruptedException {
         Histogram times = latencies();
+        paced(putsPerSecond, over, times, put);
+        return times.copy();
+    }
+
+    /** The same into the caller's histogram, which outlasts an interrupt. */
+    public static void paced(int putsPerSecond, Future<?> over, Histogram times, LongFunction<CompletableFuture<?>> put)
+            throws InterruptedException {
         long beginNs = System.nanoTime();
         pipeline(PACED_IN_FLIGHT_MAX, number -> {
             long dueNs = beginNs + number * (TimeUnit.SECONDS.toNanos(1) / putsPerSecond);
@@ -71,6 +97,5 @@ public final class Pacing {
             waitUntil(dueNs);
             return put.apply(number).thenRun(() -> times.recordValue(System.nanoTime() - dueNs));
         });
-        return times.copy();
     }
 }

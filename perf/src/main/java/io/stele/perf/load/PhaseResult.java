@@ -73,8 +73,12 @@ public record PhaseResult(
 
     /** Whether an open loop missed its rate. The way of the last reply is not held against it. */
     public boolean isBehind() {
+        return counts.unsent > 0 || isBehind(counts.operations, offered, seconds, service);
+    }
+
+    static boolean isBehind(long operations, long offered, double seconds, Histogram service) {
         double workingSeconds = seconds - (double) service.getMinValue() / 1e9;
-        return counts.unsent > 0 || (double) counts.operations < KEPT_UP_SHARE * (double) offered * workingSeconds;
+        return (double) operations < KEPT_UP_SHARE * (double) offered * workingSeconds;
     }
 
     /** Whether it ended before its time, so that no further phase should follow. */

@@ -19,9 +19,9 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  */
 final class PhaseRun {
     static final long NO_TICKET = -1;
+    static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long DRAIN_MAX_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long INTERRUPTED_DRAIN_MAX_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -84,7 +84,8 @@ final class PhaseRun {
         PhaseResult result = ledger.result(lengthNs, counts);
         return result.withInvalid(isInterrupted ? List.of(PhaseResult.INTERRUPTED) : List.of())
                 .withInvalid(isOutOfSpace ? List.of(PhaseResult.OUT_OF_SPACE) : List.of())
-                .withInvalid(generator.reasons(phase, result));
+                .withInvalid(generator.reasons(
+                        phase.rate(), phase.slots(), result.seconds(), result.isBehind(), result.service()));
     }
 
     /** Returns for how long load was offered. */

@@ -2,6 +2,7 @@ package io.stele.perf.report;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.stele.perf.load.Supervisor;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -30,6 +31,8 @@ public final class Findings {
     private final Map<String, String> figures = new LinkedHashMap<>();
     private final Map<String, Histogram> latencies = new LinkedHashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final List<String> invalid = new ArrayList<>();
+    private boolean isStopped;
 
     public Findings(String title, Map<String, String> options) {
         this.title = title;
@@ -52,8 +55,16 @@ public final class Findings {
         violations.addAll(all);
     }
 
+    /** Adds what the run's supervisor has found. */
+    public void add(Supervisor supervisor) {
+        violations.addAll(supervisor.violations());
+        invalid.addAll(supervisor.invalid());
+        isStopped |= supervisor.isStopped();
+    }
+
+    /** Whether all checks were made, and hold. They do not depend on valid figures. */
     public boolean isClean() {
-        return violations.isEmpty();
+        return violations.isEmpty() && !isStopped;
     }
 
     /** A one-line summary of a distribution. */
@@ -68,6 +79,7 @@ public final class Findings {
     public void print(PrintWriter out) {
         figures.forEach((name, value) -> out.printf(Locale.ROOT, "%-14s %s%n", name, value));
         violations.forEach(violation -> out.printf(Locale.ROOT, "%-14s %s%n", "VIOLATION", violation));
+        invalid.forEach(reason -> out.printf(Locale.ROOT, "%-14s %s%n", Verdict.Status.INVALID, reason));
         out.flush();
     }
 
@@ -86,6 +98,7 @@ public final class Findings {
         latencies.forEach((name, histogram) -> summaries.put(name, Latency.of(histogram)));
         all.put("latencies", summaries);
         all.put("violations", violations);
+        all.put("invalid", invalid);
         Files.writeString(directory.resolve("findings.json"), JSON.writeValueAsString(all) + "\n");
         Files.writeString(directory.resolve("index.html"), html(machine, summaries, startedAt));
         for (Map.Entry<String, Histogram> latency : latencies.entrySet()) {
@@ -99,6 +112,7 @@ public final class Findings {
     private String html(Map<String, String> machine, Map<String, Latency> summaries, String writtenAt) {
         StringBuilder body = new StringBuilder();
         body.append(Html.heading(1, title)).append(Html.dim(writtenAt));
+        invalid.forEach(reason -> body.append(Html.heading(2, Verdict.Status.INVALID + " " + reason)));
         body.append(Html.facts("Figures", figures));
         body.append(Html.heading(2, "Latency"));
         List<List<String>> rows = new ArrayList<>();

@@ -15,7 +15,7 @@ final class Observer implements EventSink {
     private volatile long lastRevision;
     private long count;
     private long sum;
-    private String violation;
+    private volatile String violation;
 
     Observer(long key, long startRevision, Lags lags) {
         this.key = key;
@@ -57,6 +57,11 @@ final class Observer implements EventSink {
 
     long count() {
         return count;
+    }
+
+    /** What is wrong whichever events are still to come, or null. */
+    String violation() {
+        return violation;
     }
 
     /** Checks the count, checksum and order of the events; returns the violation, or null. */

@@ -2,6 +2,7 @@ package io.stele.perf.watch;
 
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.Supervisor;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -9,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.HdrHistogram.Histogram;
@@ -36,17 +39,30 @@ public final class WatchRun {
     private final List<WatchLink> opened = new ArrayList<>();
     private final List<Observer.Lags> lags = new ArrayList<>();
     private final List<Observer> observers = new ArrayList<>();
+    private final Supervisor supervisor;
+    private final Stalls stalls = new Stalls();
+    private final Kills kills = new Kills();
+    private final CaughtUp caughtUp = new CaughtUp();
+    private Histogram coldPuts;
+    private Histogram coldLag;
+    private long settledNs;
 
-    private WatchRun(WatchPlan plan, IntFunction<WatchLink> links, WatchedServers servers, Putter puts) {
+    /** Null until the watchers have been checked against the reference. */
+    private List<String> verified;
+
+    private WatchRun(
+            WatchPlan plan, IntFunction<WatchLink> links, WatchedServers servers, Putter puts, Supervisor supervisor) {
         this.plan = plan;
         this.links = links;
         this.servers = servers;
-        load = new PutLoad(puts, plan.prefix(), plan.keys(), plan.valueLength());
+        this.supervisor = supervisor;
+        load = new PutLoad(puts, plan.prefix(), plan.keys(), plan.valueLength(), supervisor);
         times = new PutTimes(load);
     }
 
     /** Runs against a prefix that no other client writes to. The target is {@code stele} or {@code etcd}. */
-    public static WatchResult run(WatchPlan plan, String target, Access access, WatchedServers servers, Putter puts)
+    public static WatchResult run(
+            WatchPlan plan, String target, Access access, WatchedServers servers, Putter puts, Supervisor supervisor)
             throws InterruptedException {
         List<String> endpoints = servers.endpoints();
         IntFunction<WatchLink> links = switch (target) {
@@ -54,7 +70,7 @@ public final class WatchRun {
             case "etcd" -> number -> new EtcdWatchLink(plan.prefix(), endpoints, access, number);
             default -> throw new BenchException("unknown target '" + target + "'");
         };
-        WatchRun run = new WatchRun(plan, links, servers, puts);
+        WatchRun run = new WatchRun(plan, links, servers, puts, supervisor);
         try {
             return run.run();
         } finally {
@@ -62,9 +78,7 @@ public final class WatchRun {
         }
     }
 
-    private WatchResult run() throws InterruptedException {
-        Stalls stalls = new Stalls();
-        Kills kills = new Kills();
+    private void putAndVerify() throws InterruptedException {
         long firstRevision = probe();
         if (plan.behind() > 0) {
             load.bulk(plan.behind());
@@ -75,14 +89,15 @@ public final class WatchRun {
         if (plan.behind() == 0) {
             load.paced(plan.rate(), TimeUnit.SECONDS.toNanos(plan.warmUpSeconds()));
         }
-        Histogram coldPuts = times.begin(PutTimes.State.CALM);
-        Histogram coldLag = lag(0);
-        lags.forEach(Observer.Lags::reset);
-        CaughtUp caughtUp = new CaughtUp(goal, beginNs);
-        caughtUp.start();
+        endWarmUp();
+        caughtUp.begin(goal, beginNs);
         stalls.start();
         kills.start();
-        load.paced(plan.rate(), TimeUnit.SECONDS.toNanos(plan.seconds()));
+        supervisor.measure(
+                "puts",
+                plan.rate(),
+                PutLoad.IN_FLIGHT_MAX,
+                () -> load.paced(plan.rate(), TimeUnit.SECONDS.toNanos(plan.seconds())));
         stalls.interrupt();
         stalls.join();
         kills.end();
@@ -90,17 +105,35 @@ public final class WatchRun {
         long lastPutNs = System.nanoTime();
         Truth truth = truth(firstRevision);
         long late = settle(truth);
-        long settledNs = System.nanoTime() - lastPutNs;
+        settledNs = System.nanoTime() - lastPutNs;
         caughtUp.interrupt();
         caughtUp.join();
-        List<String> violations = check(truth);
+        verified = check(truth);
         if (late > 0) {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(SETTLE_MAX_NS);
-            violations.add(0, late + " watchers were missing their last event after " + seconds + " s");
+            verified.add(0, late + " watchers were missing their last event after " + seconds + " s");
+        }
+    }
+
+    private void endWarmUp() {
+        coldPuts = times.begin(PutTimes.State.CALM);
+        coldLag = lag(0);
+        lags.forEach(Observer.Lags::reset);
+    }
+
+    private WatchResult run() throws InterruptedException {
+        try {
+            supervisor.run(this::putAndVerify);
+        } finally {
+            List.of(stalls, kills, caughtUp).forEach(Thread::interrupt);
+        }
+        stalls.join();
+        if (coldPuts == null) {
+            endWarmUp();
         }
         long events = observers.stream().mapToLong(Observer::count).sum();
         return new WatchResult(
-                truth.acknowledged,
+                load.acknowledged().cardinality(),
                 load.failedCount(),
                 events,
                 coldPuts,
@@ -114,13 +147,13 @@ public final class WatchRun {
                 caughtUp.elapsedNs,
                 settledNs,
                 stalls.growthBytes,
-                kills.count,
-                violations);
+                kills.count.get(),
+                verified == null ? checkEach(Observer::violation) : verified);
     }
 
     private Histogram lag(int firstConnection) {
         Histogram lag = new Histogram(1_000, 3_600_000_000_000L, 3);
-        lags.subList(firstConnection, lags.size()).forEach(each -> each.addTo(lag));
+        lags.stream().skip(firstConnection).forEach(each -> each.addTo(lag));
         return lag;
     }
 
@@ -215,7 +248,7 @@ public final class WatchRun {
 
     /** Periodically kills the leader. */
     private final class Kills extends Thread {
-        private int count;
+        private final AtomicInteger count = new AtomicInteger();
         private volatile RuntimeException failure;
         private final CountDownLatch ending = new CountDownLatch(1);
 
@@ -241,7 +274,7 @@ public final class WatchRun {
             times.killed(true);
             try {
                 servers.killLeader();
-                count++;
+                count.incrementAndGet();
                 TimeUnit.SECONDS.sleep(KILL_AFTERMATH_SECONDS);
             } finally {
                 times.killed(false);
@@ -275,7 +308,7 @@ public final class WatchRun {
     private long settle(Truth truth) throws InterruptedException {
         Predicate<Observer> isBehind = observer -> observer.lastRevision() < truth.of(observer.key()).last;
         await(() -> observers.stream().noneMatch(isBehind));
-        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)); // no further event may arrive
+        TimeUnit.SECONDS.sleep(1); // no further event may arrive
         return observers.stream().filter(isBehind).count();
     }
 
@@ -288,10 +321,14 @@ public final class WatchRun {
                             + " s: lost, or the server has not caught up");
             return violations; // there is no reference to check the watchers against
         }
+        return checkEach(observer -> observer.check(truth.of(observer.key()).count, truth.of(observer.key()).sum));
+    }
+
+    private List<String> checkEach(Function<Observer, String> check) {
+        List<String> violations = new ArrayList<>();
         for (int i = 0; i < observers.size() && violations.size() < VIOLATIONS_SHOWN; i++) {
             Observer observer = observers.get(i);
-            Ledger of = truth.of(observer.key());
-            String wrong = observer.check(of.count, of.sum);
+            String wrong = check.apply(observer);
             if (wrong != null) {
                 violations.add("watcher " + i + (observer.key() < 0 ? "" : " of key " + observer.key()) + ": " + wrong);
             }
@@ -301,16 +338,20 @@ public final class WatchRun {
 
     /** Notes when all watchers have reached a revision. */
     private final class CaughtUp extends Thread {
-        private final long goal;
-        private final long beginNs;
+        private long goal;
+        private long beginNs;
         private volatile long elapsedNs;
         private volatile Histogram meanwhile;
 
-        CaughtUp(long goal, long beginNs) {
+        CaughtUp() {
             super("caught-up");
             setDaemon(true);
-            this.goal = goal;
-            this.beginNs = beginNs;
+        }
+
+        void begin(long revision, long sinceNs) {
+            goal = revision;
+            beginNs = sinceNs;
+            start();
         }
 
         @Override

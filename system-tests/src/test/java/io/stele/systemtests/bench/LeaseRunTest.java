@@ -7,6 +7,7 @@ import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.Supervisor;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ class LeaseRunTest {
     private static final long ANY_MS = 60_000;
 
     @Test
-    void shouldExpireLeasesOnTime(@TempDir Path directory) throws InterruptedException {
+    void shouldExpireLeasesOnTime(@TempDir Path directory) {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             String endpoint = SmallNode.address(server);
             LeaseResult result = LeaseRun.run(
@@ -29,7 +30,8 @@ class LeaseRunTest {
                     "stele",
                     Access.PLAINTEXT,
                     List.of(endpoint),
-                    () -> {});
+                    () -> {},
+                    new Supervisor());
             assertEquals(List.of(), result.violations());
             assertEquals(200, result.expired());
             assertEquals(2, result.ttl());

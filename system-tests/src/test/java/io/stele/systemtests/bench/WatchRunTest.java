@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.load.Access;
 import io.stele.perf.load.Session;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
 import io.stele.perf.watch.WatchPlan;
@@ -33,7 +34,8 @@ class WatchRunTest {
                         "stele",
                         Access.PLAINTEXT,
                         WatchedServers.at(endpoints, List.of()),
-                        (key, value, done) -> session.put(key, value, 0, value.length, done));
+                        (key, value, done) -> session.put(key, value, 0, value.length, done),
+                        new Supervisor());
                 assertEquals(List.of(), result.violations());
                 assertEquals(402, result.puts());
                 assertTrue(result.caughtUpNs() > 0);

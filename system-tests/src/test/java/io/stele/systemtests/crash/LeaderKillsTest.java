@@ -8,6 +8,7 @@ import io.stele.perf.lease.LeasePlan;
 import io.stele.perf.lease.LeaseResult;
 import io.stele.perf.lease.LeaseRun;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.watch.WatchPlan;
 import io.stele.perf.watch.WatchResult;
 import io.stele.perf.watch.WatchRun;
@@ -28,7 +29,8 @@ class LeaderKillsTest {
         try (LeaderKills cluster = new LeaderKills(3, FLAGS)) {
             assertTrue(cluster.memoryBytes() > 0);
             WatchPlan plan = new WatchPlan("watch/", 20, 20, 4, 200, 1, 5, 20, 64, 0, 1, 2, 3, 2);
-            WatchResult watched = WatchRun.run(plan, "stele", Access.PLAINTEXT, cluster, cluster::put);
+            WatchResult watched =
+                    WatchRun.run(plan, "stele", Access.PLAINTEXT, cluster, cluster::put, new Supervisor());
             assertEquals(List.of(), watched.violations());
             assertEquals(0, watched.failedPuts());
             assertTrue(watched.kills() > 0);
@@ -39,8 +41,8 @@ class LeaderKillsTest {
             assertEquals(watched.puts() - 1, counted, "each put is counted, but for the first probe");
 
             LeasePlan leases = new LeasePlan("lease/", 1, 100, 10, 1, 32, 0, 1, 1, 60_000);
-            LeaseResult kept =
-                    LeaseRun.run(leases, "stele", Access.PLAINTEXT, cluster.endpoints(), cluster::killLeader);
+            LeaseResult kept = LeaseRun.run(
+                    leases, "stele", Access.PLAINTEXT, cluster.endpoints(), cluster::killLeader, new Supervisor());
             assertEquals(List.of(), kept.violations());
             assertEquals(0, kept.unrenewed());
             cluster.onPassed();

@@ -9,6 +9,7 @@ import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.KubernetesRun.Phase;
 import io.stele.perf.kubernetes.ObjectPlan;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.platform.ServerMemory;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
@@ -43,7 +44,7 @@ final class KubernetesEndToEndTest {
     @Test
     void shouldMatchListsAndWatchesToTheWrites() throws Exception {
         try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
-                KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory)) {
+                KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory, new Supervisor())) {
             for (Phase phase : Phase.values()) {
                 run.run(phase);
             }
@@ -61,7 +62,7 @@ final class KubernetesEndToEndTest {
     @Test
     void shouldDetectAForeignWrite() throws Exception {
         try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
-                KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory);
+                KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory, new Supervisor());
                 SteleClient client = server.connect()) {
             run.run(Phase.CREATE);
             client.kv().put("/registry/pods/default/object-00000003", "3").get(30, TimeUnit.SECONDS);

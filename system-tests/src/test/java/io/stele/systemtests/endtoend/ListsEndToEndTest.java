@@ -7,6 +7,7 @@ import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.Supervisor;
 import io.stele.perf.platform.ServerMemory;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
@@ -32,7 +33,7 @@ final class ListsEndToEndTest {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             String endpoint = SmallNode.address(server);
             try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint)) {
-                ListsResult result = ListsRun.run(plan, endpoint, Access.PLAINTEXT, memory);
+                ListsResult result = ListsRun.run(plan, endpoint, Access.PLAINTEXT, memory, new Supervisor());
                 assertEquals("", result.firstWrong());
                 assertEquals(0, result.wrongLists());
                 assertTrue(result.listBytes() > (long) KEYS * VALUE_LENGTH);
