@@ -313,12 +313,13 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     /**
-     * Driven links only: ends each {@link #await} while a socket that another component reads is readable.
+     * Driven links only: calls back on the polling thread when a datagram arrives on a socket that another component
+     * reads. That ends an {@link #await}.
      *
      * @return a task that stops watching; run it before closing the socket
      */
-    public Runnable watch(DatagramChannel channel) {
-        return SocketWatch.begin(drivenLoop, channel, () -> {});
+    public Runnable watch(DatagramChannel channel, Runnable onReadable) {
+        return SocketWatch.begin(drivenLoop, channel, onReadable);
     }
 
     @Override
