@@ -34,7 +34,7 @@ abstract class WorkloadCommand extends GuardedCommand {
             description = "The limit of outstanding operations. Default: the workload's")
     private String clients;
 
-    @Option(names = "--warm-up", paramLabel = "TIME", description = "Unmeasured load at first. Default: the workload's")
+    @Option(names = "--warm-up", paramLabel = "TIME", description = "Unmeasured initial load. Default: the workload's")
     private String warmUp;
 
     @Option(

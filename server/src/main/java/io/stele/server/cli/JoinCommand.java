@@ -125,7 +125,7 @@ final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /** The service needs the new settings for its trial. The host gets them for good only once it is admitted. */
+    /** The service needs the new settings for its trial. The host keeps them only once it is admitted. */
     private void tryOut(SystemdUnit service) throws IOException, InterruptedException {
         HostFile file = setup.file();
 

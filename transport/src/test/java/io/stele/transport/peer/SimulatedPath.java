@@ -33,7 +33,7 @@ final class SimulatedPath {
     /** The receiving host reads its socket only at this interval. */
     long readIntervalNs = 1;
 
-    /** Each packet takes up to this much longer, so that others overtake it. */
+    /** Each packet takes up to this much longer, so that packets are reordered. */
     long jitterNs;
 
     long offeredBytes;
