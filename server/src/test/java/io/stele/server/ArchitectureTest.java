@@ -66,11 +66,7 @@ class ArchitectureTest {
     void shouldKeepNetworkAndIndexLibrariesOutOfTheNode() {
         noClasses()
                 .that()
-                .resideInAnyPackage(
-                        "io.stele.server.node..",
-                        "io.stele.server.watch..",
-                        "io.stele.server.node.lease..",
-                        "io.stele.server.peer..")
+                .resideInAPackage("io.stele.server.node..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "io.aeron..", "net.openhft..", "java.net..")
@@ -126,7 +122,7 @@ class ArchitectureTest {
     void shouldGiveReadersOfARunningNodeOnlyTheView() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.stele.server", "..server.node..", "..server.auth..", "..server.watch..")
+                .resideInAnyPackage("io.stele.server", "..server.node..")
                 .and()
                 .haveNameNotMatching(".*\\.(" + STATE_WRITERS + ")")
                 .should()

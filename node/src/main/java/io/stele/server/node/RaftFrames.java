@@ -1,6 +1,6 @@
 package io.stele.server.node;
 
-import io.stele.server.peer.MessageReader;
+import io.stele.server.node.peer.MessageReader;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;

@@ -10,7 +10,7 @@ import io.stele.machine.StateCheck;
 import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.continuation.Continuation.Outcome;
-import io.stele.server.watch.Received;
+import io.stele.server.node.watch.Received;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MemberOperation;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.stele.consensus.Message;
 import io.stele.consensus.RaftTrace;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.peer.MessageReader;
+import io.stele.server.node.peer.MessageReader;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
 import java.util.SplittableRandom;

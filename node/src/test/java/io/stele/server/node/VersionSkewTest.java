@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.peer.MessageReader;
+import io.stele.server.node.peer.MessageReader;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.MemberOperation;

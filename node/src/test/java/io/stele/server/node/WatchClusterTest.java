@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster.Member;
-import io.stele.server.watch.Received;
+import io.stele.server.node.watch.Received;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCreateRequestEncoder;

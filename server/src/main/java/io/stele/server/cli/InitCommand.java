@@ -12,7 +12,7 @@ import io.stele.server.host.HostAddress;
 import io.stele.server.host.HostDirectory;
 import io.stele.server.host.LocalAdmin;
 import io.stele.server.host.Preflight;
-import io.stele.server.platform.NativeLibraries;
+import io.stele.server.node.platform.NativeLibraries;
 import io.stele.transport.tls.Pem;
 import java.io.Closeable;
 import java.io.IOException;

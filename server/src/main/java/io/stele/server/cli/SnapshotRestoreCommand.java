@@ -4,7 +4,7 @@ import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.backup.snapshot.RestoreSource;
 import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.server.config.ConfigException;
-import io.stele.server.platform.EvictionBehind;
+import io.stele.server.node.platform.EvictionBehind;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Path;

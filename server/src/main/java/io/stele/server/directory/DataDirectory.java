@@ -1,7 +1,7 @@
 package io.stele.server.directory;
 
 import io.stele.server.config.EtcdData;
-import io.stele.server.platform.LinuxPageCache;
+import io.stele.server.node.platform.LinuxPageCache;
 import io.stele.server.tls.SelfSignedCertificate;
 import io.stele.storage.file.Ballast;
 import io.stele.storage.file.DiskFileStore;

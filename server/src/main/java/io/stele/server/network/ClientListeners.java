@@ -3,7 +3,7 @@ package io.stele.server.network;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
-import io.stele.server.platform.DescriptorBudget;
+import io.stele.server.node.platform.DescriptorBudget;
 import io.stele.server.tls.ServerTls;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.MemoryBudget;

@@ -3,7 +3,7 @@ package io.stele.server.node.diagnostics;
 import io.stele.machine.index.Index;
 import io.stele.machine.index.IndexCatalog;
 import io.stele.machine.index.IndexesView;
-import io.stele.server.watch.WatchHub;
+import io.stele.server.node.watch.WatchHub;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
-import io.stele.server.watch.WatchHub;
+import io.stele.server.node.watch.WatchHub;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
 import io.stele.transport.peer.PeerCounters;

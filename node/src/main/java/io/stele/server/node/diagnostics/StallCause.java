@@ -1,6 +1,6 @@
 package io.stele.server.node.diagnostics;
 
-import io.stele.server.platform.ThreadUsage;
+import io.stele.server.node.platform.ThreadUsage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 

@@ -1,7 +1,7 @@
 package io.stele.server.node.diagnostics;
 
 import io.stele.server.node.log.ReplicatedLog;
-import io.stele.server.platform.ThreadUsage;
+import io.stele.server.node.platform.ThreadUsage;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
 import java.util.concurrent.TimeUnit;

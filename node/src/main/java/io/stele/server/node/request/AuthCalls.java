@@ -2,9 +2,9 @@ package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.MachineView;
-import io.stele.server.auth.AuthHost;
-import io.stele.server.auth.TokenResult;
 import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.auth.AuthHost;
+import io.stele.server.node.auth.TokenResult;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.ReplyListener;
 import io.stele.server.node.envelope.Responder;

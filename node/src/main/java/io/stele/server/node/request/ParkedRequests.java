@@ -1,6 +1,6 @@
 package io.stele.server.node.request;
 
-import io.stele.server.auth.Authenticator;
+import io.stele.server.node.auth.Authenticator;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.transport.ApiError;

@@ -7,7 +7,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.state.NodeIdentity;
-import io.stele.server.watch.WatchLimits;
+import io.stele.server.node.watch.WatchLimits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -2,7 +2,7 @@ package io.stele.server.node.usage;
 
 import io.stele.server.config.UserLimits;
 import io.stele.server.config.UserLimits.Limit;
-import io.stele.server.watch.WatchQuota;
+import io.stele.server.node.watch.WatchQuota;
 import java.util.concurrent.TimeUnit;
 
 /** One user, client address or forwarding member: what it has used, and how far it is within its limits. */

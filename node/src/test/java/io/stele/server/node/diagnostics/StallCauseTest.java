@@ -2,7 +2,7 @@ package io.stele.server.node.diagnostics;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.platform.ThreadUsage;
+import io.stele.server.node.platform.ThreadUsage;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

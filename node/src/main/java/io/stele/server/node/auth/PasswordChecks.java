@@ -1,0 +1,109 @@
+package io.stele.server.node.auth;
+
+import io.stele.transport.ApiError;
+import io.stele.transport.PasswordHash;
+import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Compares passwords with bcrypt hashes at a bounded cost. Belongs to the node thread; bcrypt runs on the workers.
+ *
+ * <p>Client hosts take turns, so a flood from one delays another by one check. Failures are throttled for each host and
+ * for each user on a host, never for a user alone, which would let anyone lock out root. Verdicts are cached in memory
+ * for a minute: a fleet that logs in with one password costs one check, and a client that repeats an outdated password
+ * does not use up its host's attempts.
+ */
+final class PasswordChecks {
+    static final int USER_FAILURES_MAX = 5;
+    static final long USER_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    static final int HOST_FAILURES_MAX = 50;
+    static final int WAITING_PER_HOST_MAX = 1024;
+
+    private static final long HOST_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int WAITING_MAX = 4096;
+    private static final long WAIT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long VERDICT_NS_MAX = TimeUnit.MINUTES.toNanos(1);
+    private static final int VERDICTS_MAX = 4096;
+
+    private final AuthWorkers workers;
+    private final FailureThrottle byUser = new FailureThrottle(USER_FAILURES_MAX, USER_INTERVAL_NS);
+    private final FailureThrottle byHost = new FailureThrottle(HOST_FAILURES_MAX, HOST_INTERVAL_NS);
+    private final LruCache<String, Boolean> verdicts = new LruCache<>(VERDICTS_MAX);
+    private final HostQueues<Attempt> waiting = new HostQueues<>();
+    private int runningCount;
+    private long verdictsClearedNs;
+
+    PasswordChecks(AuthWorkers workers, long nowNs) {
+        this.workers = workers;
+        verdictsClearedNs = nowNs;
+    }
+
+    /** {@code onResult} gets null if the password is correct. */
+    void check(String address, String user, String password, String hash, long nowNs, Consumer<ApiError> onResult) {
+        String host = HostQueues.hostOf(address);
+        if (waiting.count() >= WAITING_MAX || waiting.count(host) >= WAITING_PER_HOST_MAX) {
+            onResult.accept(ApiError.TOO_MANY_REQUESTS);
+            return;
+        }
+        waiting.add(host, new Attempt(host, user, password, hash, nowNs, onResult));
+    }
+
+    int doWork(long nowNs) {
+        if (nowNs - verdictsClearedNs >= VERDICT_NS_MAX) {
+            verdictsClearedNs = nowNs;
+            verdicts.clear();
+        }
+        int workCount = 0;
+        while (waiting.count() > 0 && runningCount < AuthWorkers.PASSWORD_THREADS) {
+            start(waiting.remove(), nowNs);
+            workCount++;
+        }
+        return workCount;
+    }
+
+    /** The throttle comes first, and only now: neither the cache nor pipelining may offer extra guesses. */
+    private void start(Attempt attempt, long nowNs) {
+        String userOnHost = attempt.host + " " + attempt.user;
+        if (byHost.isThrottled(attempt.host, nowNs) || byUser.isThrottled(userOnHost, nowNs)) {
+            attempt.onResult.accept(ApiError.LOGIN_THROTTLED);
+            return;
+        }
+        String fingerprint = attempt.fingerprint();
+        Boolean cached = verdicts.get(fingerprint);
+        if (cached != null) {
+            attempt.finish(cached);
+        } else if (nowNs - attempt.queuedNs > WAIT_NS_MAX) {
+            attempt.onResult.accept(ApiError.TOO_MANY_REQUESTS);
+        } else {
+            runningCount++;
+            workers.runPasswordWork(() -> PasswordHash.matches(attempt.password, attempt.hash), isCorrect -> {
+                runningCount--;
+                verdicts.put(fingerprint, isCorrect);
+                if (!isCorrect) {
+                    byHost.onFailure(attempt.host, nowNs);
+                    byUser.onFailure(userOnHost, nowNs);
+                }
+                attempt.finish(isCorrect);
+            });
+        }
+    }
+
+    private record Attempt(
+            String host, String user, String password, String hash, long queuedNs, Consumer<ApiError> onResult) {
+        /** Salted by the bcrypt hash, and different after every change of the password. */
+        String fingerprint() {
+            return HexFormat.of()
+                    .formatHex(Sha256.of(user.length() + ":" + hash.length() + ":" + user + hash + password));
+        }
+
+        void finish(boolean isCorrect) {
+            onResult.accept(isCorrect ? null : ApiError.AUTH_FAILED);
+        }
+
+        @Override
+        public String toString() {
+            return "login from " + host;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.stele.server.node.platform;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses where Netty and JNA unpack their native libraries. Hardened hosts mount the temporary directory {@code
+ * noexec}, and JNA would use the home directory, which Java calls {@code ?} for a user without a passwd entry.
+ */
+public final class NativeLibraries {
+    private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
+    private static final List<String> PROPERTIES = List.of("io.netty.native.workdir", "jna.tmpdir");
+
+    private NativeLibraries() {}
+
+    /** Call it before a library is loaded. Properties that the operator has set stay. */
+    public static void chooseDirectory(Path dataDirectory) {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        List<Path> candidates = candidates(temporary, dataDirectory);
+        Path chosen = candidates.stream()
+                .filter(NativeLibraries::allowsExecution)
+                .findFirst()
+                .orElse(null);
+        if (chosen == null && !PROPERTIES.stream().allMatch(System.getProperties()::containsKey)) {
+            LOG.warn(
+                    "none of {} is writable and allows execution, so epoll, BoringSSL and read-ahead control are off;"
+                            + " name such a directory with STELE_JAVA_OPTS=-Djava.io.tmpdir=DIR",
+                    candidates);
+        }
+        // JNA logs a stack trace for a directory that is not writable.
+        Path writable =
+                candidates.stream().filter(Files::isWritable).findFirst().orElse(temporary);
+        String directory = (chosen == null ? writable : chosen).toString();
+        PROPERTIES.forEach(name -> System.getProperties().putIfAbsent(name, directory));
+    }
+
+    /** Keeps JNA from running {@code ldconfig}, in a process that binds only the C library. */
+    public static void skipSystemSearch() {
+        System.getProperties().putIfAbsent("jna.platform.library.path", "");
+    }
+
+    /** Before the first start, the directory in which the data directory will be created stands in for it. */
+    static List<Path> candidates(Path temporary, Path dataDirectory) {
+        Path volume = dataDirectory.toAbsolutePath();
+        while (!Files.exists(volume) && volume.getParent() != null) {
+            volume = volume.getParent();
+        }
+        return Stream.of(temporary, volume, Path.of("/var/tmp"), Path.of("/dev/shm"), Path.of(""))
+                .map(Path::toAbsolutePath)
+                .distinct()
+                .toList();
+    }
+
+    static boolean allowsExecution(Path directory) {
+        try {
+            Path probe = Files.createTempFile(directory, ".stele-exec", ".probe");
+            try {
+                return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+            } finally {
+                Files.delete(probe);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot unpack native libraries into {}: {}", directory, e.toString());
+            return false;
+        }
+    }
+}
