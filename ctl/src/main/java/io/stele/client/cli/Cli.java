@@ -1,50 +1,16 @@
 package io.stele.client.cli;
 
-import io.stele.client.cli.command.CliContext;
-import io.stele.client.cli.command.CommandLine;
-import io.stele.client.cli.command.Connection;
-import io.stele.client.cli.command.Session;
-import io.stele.client.cli.platform.RawArguments;
-import io.stele.client.cli.text.CliException;
-import io.stele.client.cli.text.Console;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-
 /**
- * stelectl: a command-line client with etcdctl's grammar, output and exit codes, over Stele's native protocol.
+ * The name under which older scripts start {@code stelectl} without its launcher.
  *
- * <p>A command runs for milliseconds, so class loading dominates its time. No library parses its arguments or writes
- * its JSON, and only the shell loads JLine.
+ * @deprecated start {@link io.stele.ctl.Cli}
  */
+@Deprecated
 public final class Cli {
     private Cli() {}
 
     /** Exits with the command's exit code. */
     public static void main(String[] arguments) {
-        if (arguments.length == 1 && arguments[0].equals(Training.ARGUMENT)) {
-            Training.run();
-            return;
-        }
-        Console console = Console.standard();
-        CliContext context = new CliContext(System.getenv(), console, Connection::new, ns -> LockSupport.parkNanos(ns));
-        int exitCode = run(List.of(RawArguments.of(arguments, RawArguments.COMMAND_LINE)), context);
-        Runtime.getRuntime().halt(exitCode);
-    }
-
-    /** Runs one command line and returns its exit code. */
-    static int run(List<String> words, CliContext context) {
-        try {
-            if (!words.isEmpty() && words.get(0).equals(Completion.ARGUMENT)) {
-                Completion.complete(words.subList(1, words.size()), context.console());
-                return 0;
-            }
-            CommandLine line = CommandLine.parse(CommandTable.ROOT, words);
-            try (Session session =
-                    new Session(context, Environment.values(context.environment(), line, context.console()))) {
-                return session.run(line);
-            }
-        } catch (CliException e) {
-            return Session.report(context.console(), e);
-        }
+        io.stele.ctl.Cli.main(arguments);
     }
 }

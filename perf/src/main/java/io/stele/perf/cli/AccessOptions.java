@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
-import io.stele.client.cli.ConnectionFlags;
-import io.stele.client.cli.text.CliException;
+import io.stele.ctl.ConnectionFlags;
+import io.stele.ctl.text.CliException;
 import io.stele.perf.load.Access;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** A program to start as a child process: the beginning of its command line, and additions to its environment. */
 public record Program(List<String> command, Map<String, String> environment) {
     public static final String SERVER_MAIN = "io.stele.server.cli.Main";
-    public static final String CTL_MAIN = "io.stele.client.cli.Cli";
+    public static final String CTL_MAIN = "io.stele.ctl.Cli";
 
     private static final long RUN_SECONDS_MAX = 120;
 

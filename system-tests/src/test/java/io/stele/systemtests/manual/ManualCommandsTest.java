@@ -3,8 +3,8 @@ package io.stele.systemtests.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.client.cli.command.Command;
-import io.stele.client.cli.text.CliException;
+import io.stele.ctl.command.Command;
+import io.stele.ctl.text.CliException;
 import io.stele.perf.cli.BenchCommand;
 import io.stele.perf.cli.Console;
 import io.stele.server.cli.Main;
@@ -130,9 +130,9 @@ final class ManualCommandsTest {
                         .parseArgs(arguments);
             }
             case "stelectl" -> {
-                Field root = Class.forName("io.stele.client.cli.CommandTable").getDeclaredField("ROOT");
+                Field root = Class.forName("io.stele.ctl.CommandTable").getDeclaredField("ROOT");
                 root.setAccessible(true);
-                io.stele.client.cli.command.CommandLine.parse((Command) root.get(null), words);
+                io.stele.ctl.command.CommandLine.parse((Command) root.get(null), words);
             }
             case "stele-bench" -> {
                 PrintWriter silent = new PrintWriter(Writer.nullWriter());

@@ -17,7 +17,8 @@ record Build(String name, Path home, String serverPath, String ctlPath, String l
         List<String> arguments =
                 new ArrayList<>(List.of("--endpoints", endpoints, "--dial-timeout=30s", "--command-timeout=30s"));
         arguments.addAll(List.of(command));
-        return Program.java(home, ctlPath, Program.CTL_MAIN).run(arguments);
+        // The name of the main class that every release has.
+        return Program.java(home, ctlPath, "io.stele.client.cli.Cli").run(arguments);
     }
 
     ProcessBuilder load(String endpoints) {

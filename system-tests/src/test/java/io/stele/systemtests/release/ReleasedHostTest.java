@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.stele.client.cli.Cli;
+import io.stele.ctl.Cli;
 import io.stele.server.cli.Main;
 import io.stele.server.host.JoinToken;
 import io.stele.transport.platform.FreePorts;

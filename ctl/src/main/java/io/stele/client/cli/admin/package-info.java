@@ -1,2 +1,0 @@
-/** The commands on members, users, alarms, snapshots and usage. */
-package io.stele.client.cli.admin;

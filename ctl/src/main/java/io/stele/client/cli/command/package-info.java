@@ -1,2 +1,0 @@
-/** Parses a command line, and holds a run's flags and connections. */
-package io.stele.client.cli.command;

@@ -1,2 +1,0 @@
-/** The values of {@code --write-out}. */
-package io.stele.client.cli.format;

@@ -1,2 +1,0 @@
-/** The commands on keys, leases, locks and label indexes. */
-package io.stele.client.cli.keys;

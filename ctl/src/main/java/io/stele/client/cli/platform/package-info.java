@@ -1,2 +1,0 @@
-/** Everything in this module that calls Linux, with a fallback. */
-package io.stele.client.cli.platform;

@@ -1,2 +1,0 @@
-/** The console, octet strings, and Go's syntax for numbers and quotes. */
-package io.stele.client.cli.text;

@@ -1,0 +1,102 @@
+package io.stele.ctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.ctl.command.Invocation;
+import io.stele.ctl.text.CliException;
+import io.stele.ctl.text.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A context: the endpoints and TLS files of one cluster, as lines of {@code flag: value}. {@code stele init},
+ * {@code stele join} and {@code stele certificate} write them. It fills in only what flags and variables leave open.
+ */
+final class ContextFile {
+    static final String VARIABLE = "STELECTL_CONTEXT";
+
+    private static final String OF_HOST = "/etc/stele/host/context";
+    private static final int LENGTH_MAX = 64 * 1024;
+    private static final List<String> KEYS = List.of(Invocation.ENDPOINTS, "cacert", "cert", "key");
+
+    private ContextFile() {}
+
+    static void addTo(Map<String, String> values, Map<String, String> environment) {
+        String named = environment.getOrDefault(VARIABLE, "");
+        if (named.equals("none") || (named.isEmpty() && describesAnotherCluster(values))) {
+            return;
+        }
+        Path file = named.isEmpty() ? find(environment.getOrDefault("HOME", "")) : Path.of(named);
+        if (file == null) {
+            return;
+        }
+        Map<String, String> context = read(file);
+        if (values.containsKey("cert") || values.containsKey("key")) {
+            context.keySet().removeAll(List.of("cert", "key"));
+        }
+        context.putAll(values);
+        values.putAll(context);
+    }
+
+    /**
+     * Other endpoints with TLS may be further members. They see the certificate only if the context's CA signed theirs.
+     */
+    private static boolean describesAnotherCluster(Map<String, String> values) {
+        for (String endpoint :
+                values.getOrDefault(Invocation.ENDPOINTS, "https://").split(",", -1)) {
+            if (!endpoint.startsWith("https://")) {
+                return true;
+            }
+        }
+        return values.containsKey("cacert") || values.containsKey("insecure-skip-tls-verify");
+    }
+
+    private static Path find(String home) {
+        Path own = Path.of(home, ".config/stele/context");
+        if (!home.isEmpty() && Files.exists(own)) {
+            return own;
+        }
+        return Files.isReadable(Path.of(OF_HOST)) ? Path.of(OF_HOST) : null;
+    }
+
+    private static Map<String, String> read(Path file) {
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(LENGTH_MAX + 1);
+        } catch (IOException e) {
+            throw invalid(file, e instanceof NoSuchFileException ? "no such file" : e.toString());
+        }
+        if (content.length > LENGTH_MAX) {
+            throw invalid(file, "it is longer than " + LENGTH_MAX + " bytes");
+        }
+        Map<String, String> context = new HashMap<>();
+        String[] lines = new String(content, UTF_8).split("\n", -1);
+        for (int i = 0; i < lines.length; i++) {
+            String[] parts = lines[i].strip().split(":", 2);
+            if (lines[i].isBlank() || parts[0].startsWith("#")) {
+                continue;
+            }
+            if (parts.length < 2 || parts[1].isBlank() || parts[1].contains("\0") || !KEYS.contains(parts[0])) {
+                throw invalid(file, "line " + (i + 1) + " must be one of " + KEYS + ", a colon and a value");
+            }
+            String value = parts[1].strip();
+            context.put(
+                    parts[0],
+                    Octets.utf8(
+                            parts[0].equals(Invocation.ENDPOINTS)
+                                    ? value
+                                    : file.resolveSibling(value).toString()));
+        }
+        return context;
+    }
+
+    private static CliException invalid(Path file, String reason) {
+        return new CliException(CliException.ERROR, Octets.utf8("cannot use the context " + file + ": " + reason));
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands on members, users, alarms, snapshots and usage. */
+package io.stele.ctl.admin;

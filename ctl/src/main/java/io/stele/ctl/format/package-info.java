@@ -1,0 +1,2 @@
+/** The values of {@code --write-out}. */
+package io.stele.ctl.format;

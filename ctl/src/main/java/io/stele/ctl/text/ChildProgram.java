@@ -1,0 +1,53 @@
+package io.stele.ctl.text;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** Runs the user's program for {@code lock} and {@code watch}. It gets no input, and shares stelectl's output. */
+public final class ChildProgram {
+    private static final int BUFFER_LENGTH = 8192;
+
+    private ChildProgram() {}
+
+    /** Runs the program and returns its exit code. Processes that it has started may keep running. */
+    public static int run(List<String> words, Map<String, String> variables, Console console) {
+        List<String> command = new ArrayList<>();
+        words.forEach(word -> command.add(Octets.text(word)));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        variables.forEach((name, value) -> builder.environment().put(name, Octets.text(value)));
+        console.flush();
+        try {
+            if (console.isStandard()) {
+                // Inherit the output: a pipe would stay open until the program's last background process has ended.
+                return builder.redirectOutput(ProcessBuilder.Redirect.INHERIT)
+                        .start()
+                        .waitFor();
+            }
+            Process process = builder.start();
+            copy(process.getInputStream(), console);
+            return process.waitFor();
+        } catch (IOException e) {
+            throw new CliException(
+                    CliException.ERROR,
+                    "exec: " + GoQuote.quote(words.get(0)) + ": executable file not found in $PATH");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CliException(CliException.ERROR, "interrupted");
+        }
+    }
+
+    private static void copy(InputStream from, Console console) throws IOException {
+        byte[] buffer = new byte[BUFFER_LENGTH];
+        for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
+            console.print(Arrays.copyOf(buffer, count));
+            console.flush();
+        }
+    }
+}
