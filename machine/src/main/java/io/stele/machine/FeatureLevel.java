@@ -17,7 +17,7 @@ public final class FeatureLevel {
     public static final int INDEXES = 2;
 
     /** Page format 3: immutable values in extents. */
-    public static final int VALUE_EXTENTS = 3;
+    public static final int VALUE_EXTENTS = MachineMetadata.VALUE_EXTENTS_LEVEL;
 
     /** Peers with TLS authenticate every datagram. */
     public static final int AUTHENTICATED_DATAGRAMS = 3;

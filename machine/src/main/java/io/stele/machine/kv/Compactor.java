@@ -1,6 +1,5 @@
 package io.stele.machine.kv;
 
-import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.KeyBatch;
 import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineMetadata;
@@ -74,7 +73,7 @@ public final class Compactor {
 
     /** Makes the sweep remove all compacted versions, including those of the last compaction. */
     public void purge() {
-        if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS && metadata.compactRevision() > 0) {
+        if (metadata.listsCompactedVersions() && metadata.compactRevision() > 0) {
             metadata.purgeRevision(metadata.compactRevision());
         }
     }
@@ -117,7 +116,7 @@ public final class Compactor {
         if (isSpaceShort && space.compacted.count() > 0) {
             return space.compacted.purge(budget);
         }
-        mayList = !isSpaceShort && metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS;
+        mayList = !isSpaceShort && metadata.listsCompactedVersions();
         int done = walk(budget, holdRevision);
         if (done < budget && isPurgeDue()) {
             done += space.compacted.purge(budget - done);

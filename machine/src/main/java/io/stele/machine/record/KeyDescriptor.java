@@ -2,7 +2,6 @@ package io.stele.machine.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.machine.kv.VersionChain;
 import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -29,7 +28,7 @@ import org.agrona.MutableDirectBuffer;
  *   32              40      44      48              56      60
  * </pre>
  *
- * <p>The length distinguishes the two forms. Depth and anchor: see {@link VersionChain}.
+ * <p>The length distinguishes the two forms. Depth and anchor: see {@code VersionChain}.
  */
 public final class KeyDescriptor {
     public static final int LENGTH_MAX = 60;

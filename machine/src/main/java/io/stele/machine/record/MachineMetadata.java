@@ -37,6 +37,9 @@ public final class MachineMetadata {
     /** The highest feature level whose state this build can read. */
     public static final int FEATURE_LEVEL_MAX = 5;
 
+    /** The feature level that brought value extents, and with them the tree {@link TreeIds#COMPACTED}. */
+    public static final int VALUE_EXTENTS_LEVEL = 3;
+
     private static final long MAGIC = 0x454C_4554_5353L;
     private static final int MAGIC_BITS = 48;
     private static final int FORMAT_AT = 0;
@@ -83,6 +86,11 @@ public final class MachineMetadata {
 
     public void featureLevel(int level) {
         put(FORMAT_AT, ((level + 1L) << MAGIC_BITS) | MAGIC);
+    }
+
+    /** Whether a compacted version may wait in {@link TreeIds#COMPACTED} for a purge. */
+    public boolean listsCompactedVersions() {
+        return featureLevel() >= VALUE_EXTENTS_LEVEL;
     }
 
     public void requireLevelAtMost(int supportedLevel) {

@@ -3,7 +3,6 @@ package io.stele.machine.record;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.machine.kv.VersionChain;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -36,7 +35,7 @@ import org.agrona.MutableDirectBuffer;
  *   no previous, anchor: 0
  * </pre>
  *
- * <p>Previous and anchor are earlier versions of the same key: see {@link VersionChain}.
+ * <p>Previous and anchor are earlier versions of the same key: see {@code VersionChain}.
  *
  * <p>Records omit zero fields and store revisions in five bytes: 32 bytes per live key and 22 before each version's key
  * and value. Larger numbers use a wide form of 60 and 52 bytes. Both forms are always readable.

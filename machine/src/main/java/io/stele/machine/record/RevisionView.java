@@ -2,7 +2,6 @@ package io.stele.machine.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.machine.kv.VersionChain;
 import io.stele.storage.page.layout.Slice;
 import io.stele.storage.page.layout.SplitValue;
 import org.agrona.DirectBuffer;
@@ -121,7 +120,7 @@ public final class RevisionView {
                 : (flags & RevisionDescriptor.FLAG_AFTER_TOMBSTONE) != 0;
     }
 
-    /** Main revision of the {@link VersionChain} anchor, 0 if there is none. */
+    /** Main revision of the {@code VersionChain} anchor, 0 if there is none. */
     public long anchorMain() {
         return isWide() ? number(RevisionDescriptor.WIDE_ANCHOR_MAIN) : revision(RevisionDescriptor.ANCHOR_MAIN);
     }

@@ -1,8 +1,5 @@
 package io.stele.machine.record;
 
-import io.stele.machine.cluster.AlarmTable;
-import io.stele.machine.cluster.MemberTable;
-
 /** The page store's trees, one meaning each. The numbers are part of the format on disk. */
 public final class TreeIds {
     /** Live keys, newest version only; every entry counted. {@link KeyDescriptor}. */
@@ -11,7 +8,7 @@ public final class TreeIds {
     public static final int REVISIONS = 1;
     /** Leases and the keys attached to them. {@link LeaseDescriptor}. */
     public static final int LEASES = 2;
-    /** Members, alarms, the downgrade target. {@link MemberTable}, {@link AlarmTable}. */
+    /** Members, alarms, the downgrade target. {@code MemberTable}, {@code AlarmTable}. */
     public static final int SYSTEM = 3;
     /** Deleted keys whose deletion is not compacted yet. {@link TombstoneDescriptor}. */
     public static final int TOMBSTONES = 4;

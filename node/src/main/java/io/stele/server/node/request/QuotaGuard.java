@@ -2,7 +2,6 @@ package io.stele.server.node.request;
 
 import io.stele.machine.request.QuotaCost;
 import io.stele.machine.request.RequestType;
-import io.stele.server.node.maintenance.AlarmKeeper;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MessageSequence;
 import org.agrona.DirectBuffer;
@@ -12,7 +11,7 @@ import org.agrona.DirectBuffer;
  * may be longer and shrinks by itself after compaction.
  *
  * <p>A request that would exceed the quota, at its {@link QuotaCost}, is rejected before it is proposed; requests
- * already in flight may exceed it slightly. Either case raises an alarm, see {@link AlarmKeeper}.
+ * already in flight may exceed it slightly. Either case raises an alarm, see {@code AlarmKeeper}.
  *
  * <p>The pages in use include compacted versions that the sweep has not reached, for example because a reader holds
  * them. An excess is then in doubt: writes continue, readers give way, and the guard decides when the sweep has passed
