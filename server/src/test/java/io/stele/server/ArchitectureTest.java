@@ -41,7 +41,7 @@ class ArchitectureTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(
                     location -> !location.contains("-tests.jar") && !location.contains("/io/stele/server/sim/"))
-            .importPackages("io.stele.server", "io.stele.machine", "io.stele.backup");
+            .importPackages("io.stele.server", "io.stele.machine", "io.stele.backup", "io.stele.storage.wal");
 
     private static final Set<Class<?>> MUTABLE_STATE = Set.of(
             StateMachine.class,
@@ -170,6 +170,8 @@ class ArchitectureTest {
     void shouldOpenTheSuperblockOnlyInItsOwner() {
         noClasses()
                 .that()
+                .resideOutsideOfPackage("io.stele.storage..")
+                .and()
                 .doNotBelongToAnyOf(MemberMetadata.class)
                 .should()
                 .accessTargetWhere(usesInstanceOf(Set.of(Superblock.class)))

@@ -11,6 +11,7 @@ import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeReport;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
 import io.stele.server.node.DirectoryVersions;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.SetAsideStates;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
@@ -47,8 +48,8 @@ public final class StoredMember {
                 return known;
             }
             DirectoryVersions.check(files, FeatureLevel.CURRENT);
-            try (Superblock superblock = Superblock.open(files)) {
-                known = new Data(true, superblock.clusterId(), superblock.memberId(), false, null);
+            try (MemberMetadata metadata = MemberMetadata.open(files)) {
+                known = new Data(true, metadata.clusterId(), metadata.memberId(), false, null);
             }
             PageStoreContext context = new PageStoreContext().fileName(SetAsideStates.pageFile(files));
             if (!files.exists(context.fileName())) {
