@@ -141,7 +141,7 @@ class MemberWarmUpTest {
                 assertEquals(503, probe(cold, "/readyz"));
                 assertEquals(503, probe(cold, "/health"));
 
-                CloseHelper.close(second.node().status().leads() ? first : second);
+                CloseHelper.close(second.status().leads() ? first : second);
 
                 assertTrue(cold.awaitWarmUp(() -> false));
                 String metrics = get(cold, "/metrics");
@@ -168,7 +168,7 @@ class MemberWarmUpTest {
                             InetAddress.getLoopbackAddress(),
                             cold.clientUrls().get(0).port())
                     .close();
-            assertTrue(warm.node().status().led());
+            assertTrue(warm.status().led());
         }
     }
 

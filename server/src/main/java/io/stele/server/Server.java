@@ -187,6 +187,17 @@ public final class Server implements AutoCloseable {
         return listeners.metricsUrls();
     }
 
+    /** The member's status as of a recent duty cycle. Any thread may call this. */
+    public NodeStatus status() {
+        return node.status();
+    }
+
+    /**
+     * The node, most of which only its own thread may use.
+     *
+     * @deprecated Internal to the {@code stele} command. Use {@link #status()}, or a client.
+     */
+    @Deprecated
     public Node node() {
         return node;
     }

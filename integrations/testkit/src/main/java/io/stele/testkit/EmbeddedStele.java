@@ -102,8 +102,7 @@ public final class EmbeddedStele implements AutoCloseable {
         while (deadlineNs - System.nanoTime() > 0 && !isClosed && failure == null) {
             for (int member = 0; member < servers.length; member++) {
                 if (servers[member] != null
-                        && (servers.length == 1
-                                || servers[member].node().status().leads())) {
+                        && (servers.length == 1 || servers[member].status().leads())) {
                     return member;
                 }
             }

@@ -18,6 +18,7 @@ import io.stele.server.host.RunningHost;
 import io.stele.server.host.ServiceTrial;
 import io.stele.server.lifecycle.RunningPod;
 import io.stele.server.network.ClientListeners;
+import io.stele.server.node.Node;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.RollbackDetectedException;
 import io.stele.server.node.platform.MemoryReturn;
@@ -119,7 +120,7 @@ public final class Main implements Callable<Integer> {
 
     private volatile int exitCode;
     private Readiness readiness;
-    private Consumer<Server> onLaunched = server -> {};
+    private Consumer<Node> onLaunched = node -> {};
 
     /** Null unless {@code stele cluster start} runs the member. */
     private RunningPod pod;
@@ -201,7 +202,7 @@ public final class Main implements Callable<Integer> {
     static int run(String[] flags, RunningPod pod) {
         CommandLine commandLine = commandLine(List.of(flags));
         Main main = commandLine.getCommand();
-        main.onLaunched = server -> pod.onLaunched(server.node());
+        main.onLaunched = pod::onLaunched;
         main.pod = pod;
         return run(commandLine, flags);
     }
@@ -392,7 +393,7 @@ public final class Main implements Callable<Integer> {
             if (start.forcesNewCluster()) {
                 command.findOption("--force-new-cluster").setValue(true);
             }
-            onLaunched = onLaunched.andThen(server -> running.onLaunched(server.node()));
+            onLaunched = onLaunched.andThen(running::onLaunched);
             return serve(options.fromFlags(), settings, ended);
         }
     }
@@ -408,7 +409,7 @@ public final class Main implements Callable<Integer> {
         readiness.onLaunched();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
-            onLaunched.accept(server);
+            onLaunched.accept(nodeOf(server));
             try {
                 if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {
                     announce(server);
@@ -460,6 +461,11 @@ public final class Main implements Callable<Integer> {
             halt("start-up", e);
             throw e;
         }
+    }
+
+    @SuppressWarnings("deprecation") // for applications; the host and the pod are parts of the server
+    static Node nodeOf(Server server) {
+        return server.node();
     }
 
     private static String reason(Server server) {

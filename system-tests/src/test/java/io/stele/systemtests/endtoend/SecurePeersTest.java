@@ -66,7 +66,7 @@ class SecurePeersTest {
                     "--initial-cluster=a=" + first + ",b=" + tapped,
                     "--initial-cluster-state=existing")) {
                 long revision = client.kv().put("after", VALUE).join().header().revision();
-                while (b.node().status().revision() < revision) {
+                while (b.status().revision() < revision) {
                     Thread.sleep(1);
                 }
 
