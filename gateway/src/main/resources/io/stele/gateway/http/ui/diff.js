@@ -2,6 +2,7 @@
 
 import {toText} from './bytes.js';
 import {element, note} from './dom.js';
+import {pathOf} from './fields.js';
 import {bytes, count} from './format.js';
 import {FORMATTED_BYTES_MAX, HEX_ROW_BYTES, decode, hexOffset, hexRow, hexRows, sliceText} from './value.js';
 
@@ -51,7 +52,8 @@ function markLine(line, other, print) {
   ];
 }
 
-function renderBlocks(blocks, renderLine) {
+/** `pathAt` names the fields around a line of the newer value. */
+function renderBlocks(blocks, renderLine, pathAt) {
   const gap = text => element('div', {className: 'gap'}, `⋯ ${text}`);
   const rows = [];
   let [oldLine, newLine] = [0, 0];
@@ -66,7 +68,8 @@ function renderBlocks(blocks, renderLine) {
     const [tag, kind] = added ? ['ins', 'more added'] : removed ? ['del', 'more removed'] : ['div', 'unchanged'];
     for (let i = 0; i < lines.length; i++) {
       if (i === head && hidden > 1) {
-        rows.push(gap(`${count(hidden)} ${kind} lines`));
+        const path = tail > 0 ? pathAt(newLine + i + hidden).join(' › ') : '';
+        rows.push(gap(`${count(hidden)} ${kind} lines${path && `, then in ${path}`}`));
         i += hidden - 1;
       } else {
         rows.push(element(tag, {}, renderLine(lines[i], others[i], (removed ? oldLine : newLine) + i)));
@@ -83,14 +86,17 @@ export function renderDiff(before, after, format) {
   if (Math.max(before.length, after.length) > FORMATTED_BYTES_MAX) {
     return note(`Values of more than ${bytes(FORMATTED_BYTES_MAX)} are not compared. Download both versions instead.`);
   }
-  const isHex = format === 'hex' || toText(before) === null || toText(after) === null;
+  const isHex = format === 'hex' || (format === 'text' && (toText(before) === null || toText(after) === null));
   const [a, b] = [before, after].map(value => isHex ? {source: value} : decode(value, format));
   if (a.source === b.source) return note('Only white space has changed. The Text view shows it.');
-  const {blocks, isCoarse} = compareLines(...[a, b].map(({source}) => isHex ? hexRows(source) : source.split('\n')));
+  const [oldLines, newLines] = [a, b].map(({source}) => isHex ? hexRows(source) : source.split('\n'));
+  const {blocks, isCoarse} = compareLines(oldLines, newLines);
+  const pathAt = index => format === 'protobuf' ? pathOf(newLines, index) : [];
   const renderLine = (line, other, index) =>
     isHex ? `${hexOffset(index * HEX_ROW_BYTES)}  ${hexRow(line)}` : markLine(line, other, a.print);
   return [
     isCoarse && note('Too many lines differ to match them. They are shown as one replaced block.'),
-    element('pre', {id: 'diff', className: isHex ? 'hex' : format, tabIndex: 0}, renderBlocks(blocks, renderLine)),
+    element('pre', {id: 'diff', className: isHex ? 'hex' : format, tabIndex: 0},
+      renderBlocks(blocks, renderLine, pathAt)),
   ];
 }

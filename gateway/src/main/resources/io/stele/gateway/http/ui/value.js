@@ -1,14 +1,16 @@
-// A value as text, formatted JSON or hex. A long one is shown in parts.
+// A value as text, formatted JSON, protobuf fields or hex. A long one is shown in parts.
 
 import {fromText, hex, printable, toArray, toText} from './bytes.js';
 import {element, muted, note, pager} from './dom.js';
+import {fieldTree, mayBeProtobuf, seemsProtobuf} from './fields.js';
+import {encryptionOf} from './kubernetes.js';
 import {choice, integer, link} from './route.js';
 
-/** Longer values are neither formatted as JSON nor compared. */
+/** Longer values are neither formatted nor compared. */
 export const FORMATTED_BYTES_MAX = 4 * 1024 * 1024;
 export const HEX_ROW_BYTES = 16;
 
-const FORMATS = {text: 'Text', json: 'JSON', hex: 'Hex'};
+const FORMATS = {text: 'Text', json: 'JSON', protobuf: 'Protobuf', hex: 'Hex'};
 const PART_CHARACTERS = 64 * 1024;
 const PART_HEX_BYTES = 8 * 1024;
 const INDENT_MAX = 20;
@@ -44,6 +46,10 @@ function indent(json) {
 /** The wanted format if it can show all of the values, or else the best one that can. */
 export function formatOf(wanted, ...values) {
   if (wanted === 'text' || wanted === 'hex') return wanted;
+  const isProtobuf = wanted === 'protobuf' ? mayBeProtobuf : seemsProtobuf;
+  if (values.every(value => value.length <= FORMATTED_BYTES_MAX && isProtobuf(value) && fieldTree(value))) {
+    return 'protobuf';
+  }
   if (values.every(value => (wanted === 'json' || /^\s*[{[]/.test(value)) && isJson(value))) return 'json';
   return values.every(value => !value.includes('\0') && toText(value) !== null) ? 'text' : 'hex';
 }
@@ -59,6 +65,7 @@ export const hexOffset = offset => offset.toString(16).padStart(6, '0');
 
 /** Returns a `source` to cut or compare, and a function to `print` a piece of it. */
 export function decode(value, format) {
+  if (format === 'protobuf') return {source: fieldTree(value), print: piece => piece};
   const text = toText(value);
   if (text === null) return {source: value, print: piece => piece.split('\n').map(line => printable(line)).join('\n')};
   return {source: format === 'json' ? indent(text) : text, print: showControls};
@@ -93,6 +100,7 @@ export function renderValue(value, route, download) {
   return [
     element('h3', {}, 'Value',
       element('span', {className: 'tabs'}, tabs), element('a', {href: download, download: 'value.bin'}, 'Download')),
+    encryptionOf(value) && note(`kube-apiserver has encrypted this value with ${encryptionOf(value)}.`),
     value === ''
       ? note('The value is empty.')
       : element('pre', {id: 'value', className: format, tabIndex: 0, ariaLabel: `Value, part ${part}`},
