@@ -71,6 +71,24 @@ final class ColdStoreTest {
     }
 
     @Test
+    void shouldFetchAnIndexedValueWithoutTheTrees() {
+        fill();
+        Request get = Request.get(key(2));
+        for (MachineFixture fixture : List.of(cold, warm)) {
+            fixture.ask(Request.put(key(2), "x".repeat(5000)));
+        }
+        evictAll();
+        assertTrue(await(fetch -> cold.fetch(get, fetch)) > 1);
+        cold.ask(get);
+
+        evictAll(false);
+
+        assertEquals(1, await(fetch -> cold.fetch(get, fetch)));
+        assertEquals(warm.ask(get), cold.ask(get));
+        assertNoBlockingRead("the second get");
+    }
+
+    @Test
     void shouldFetchEachSliceOfAList() {
         fill();
         long old = cold.machine().revision() - KEYS / 2;

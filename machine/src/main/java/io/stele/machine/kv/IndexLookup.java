@@ -19,9 +19,10 @@ final class IndexLookup {
         extents = space.newExtentAccess();
     }
 
-    /** Whether {@link #answer} would succeed without the page store. */
-    boolean holds(RangeQuery query, long revision) {
-        return find(query.range(), revision) && !lacksValue(query);
+    /** In a probe: requests what {@link #answer} reads from the page store. False if the index has no answer. */
+    boolean fetch(RangeQuery query, long revision) {
+        return find(query.range(), revision)
+                && (!lacksValue(query) || (entry.hasPlace() && extents.fetch(entry.place(place))));
     }
 
     /**
@@ -30,11 +31,17 @@ final class IndexLookup {
      * before this call.
      */
     boolean answer(RangeQuery query, long revision, int at, int end, ReplyEncoder reply) {
-        if (!find(query.range(), revision)) {
-            return false;
+        extents.enter(); // only a place that is found after entering is kept from reuse
+        try {
+            return find(query.range(), revision) && answerFromEntry(query, at, end, reply);
+        } finally {
+            extents.leave();
         }
+    }
+
+    private boolean answerFromEntry(RangeQuery query, int at, int end, ReplyEncoder reply) {
         if (lacksValue(query)) {
-            return entry.hasPlace() && answerFromExtent(query, revision, at, end, reply);
+            return entry.hasPlace() && answerFromExtent(at, end, reply);
         }
         boolean isWanted = isWanted(query);
         if (isWanted && query.keysOnly) {
@@ -46,25 +53,19 @@ final class IndexLookup {
         return true;
     }
 
-    /** Looks the key up again, because only a place that is found after entering is kept from reuse. */
-    private boolean answerFromExtent(RangeQuery query, long revision, int at, int end, ReplyEncoder reply) {
-        extents.enter();
-        try {
-            int start = reply.length();
-            if (!find(query.range(), revision) || !entry.hasPlace() || entry.valueLength() > end - start) {
-                return false;
-            }
-            entry.writeKeyAndGap(reply);
-            int length = entry.valueLength();
-            if (!extents.copy(entry.place(place), length, reply.buffer(), reply.length() - length)) {
-                reply.cancel(start);
-                return false;
-            }
-            reply.endRange(at, 1, 1, false, false);
-            return true;
-        } finally {
-            extents.leave();
+    private boolean answerFromExtent(int at, int end, ReplyEncoder reply) {
+        int start = reply.length();
+        int length = entry.valueLength();
+        if (length > end - start) {
+            return false;
         }
+        entry.writeKeyAndGap(reply);
+        if (!extents.copy(entry.place(place), length, reply.buffer(), reply.length() - length)) {
+            reply.cancel(start);
+            return false;
+        }
+        reply.endRange(at, 1, 1, false, false);
+        return true;
     }
 
     /** Whether the last lookup has found an entry that failed verification. */

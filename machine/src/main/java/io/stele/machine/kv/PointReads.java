@@ -34,7 +34,12 @@ public final class PointReads {
     /** In a probe: what {@link #read} reads from the page store. */
     public void fetch(RangeQuery query) {
         long revision = query.revisionOr(space.revision());
-        if (revision <= space.revision() && revision >= space.compactRevision() && !lookup.holds(query, revision)) {
+        if (revision > space.revision() || revision < space.compactRevision()) {
+            return;
+        }
+        if (lookup.fetch(query, revision)) {
+            space.prefetcher.probe.repeatAfterWait(); // the index may drop the entry meanwhile
+        } else {
             KeyRange key = query.range();
             boolean wantsValue = !query.keysOnly && !query.countOnly;
             space.prefetcher.key(key.buffer(), key.keyOffset(), key.keyLength(), revision, wantsValue);

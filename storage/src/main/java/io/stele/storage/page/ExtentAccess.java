@@ -30,6 +30,11 @@ public final class ExtentAccess {
         reader.leave();
     }
 
+    /** Node thread, within a probe: requests what {@link #copy} reads. False if the place is of no use to it. */
+    public boolean fetch(ExtentPlace place) {
+        return extents.fetch(place);
+    }
+
     /**
      * Copies the last {@code length} bytes of an extent, and verifies all of it. Returns false if the extent may have
      * moved, is not in the file yet, is not in the page cache or is damaged, or if the store is closed. The target's

@@ -65,6 +65,18 @@ public final class SharedExtents {
         return isWritten(place) && !pages.cache().isCold() && pages.wasReadable(place.position, place.length);
     }
 
+    /**
+     * Within a probe: requests the extent's blocks unless they are cached. Returns false, and requests nothing, if an
+     * {@link ExtentAccess} cannot use the place.
+     */
+    boolean fetch(ExtentPlace place) {
+        boolean isUsable = isCurrent(place) && isWritten(place);
+        if (isUsable) {
+            pages.fetchValue(place.position, place.length, true);
+        }
+        return isUsable;
+    }
+
     /** An empty loan; null if the extent that it would begin with has left the page cache. */
     public ExtentLoan newLoan(ExtentPlace first) {
         return file.isCachedAt(first.position, first.length) ? new ExtentLoan(this, file, grace) : null;

@@ -101,6 +101,11 @@ public final class CacheProbe {
         return fetch.isWaiting();
     }
 
+    /** Within a probe: if the operation has to wait, it is probed again, because it may then go another way. */
+    public void repeatAfterWait() {
+        pages.residency().fetch().isComplete = false;
+    }
+
     /** Within a probe: whether this round takes no more reads. */
     public boolean isFull() {
         return cache.reads().isFull(pages.residency().fetch()) && hasMissed();

@@ -4,6 +4,7 @@ import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Epoch-based reclamation: keeps a freed range from its allocator until every reader that may know its place has left.
@@ -23,22 +24,22 @@ public final class GracePeriods {
 
     /** One reader's presence. Any one thread at a time. */
     public final class Reader {
-        private volatile long enteredIn = OUTSIDE;
+        private final AtomicLong enteredIn = new AtomicLong(OUTSIDE);
 
         private Reader() {}
 
         /** Must precede the lookup of a place. */
         public void enter() {
-            enteredIn = period;
+            enteredIn.setRelease(period);
             VarHandle.fullFence(); // the lookup may use plain loads
         }
 
         public void leave() {
-            enteredIn = OUTSIDE;
+            enteredIn.setRelease(OUTSIDE);
         }
 
         public boolean isInside() {
-            return enteredIn != OUTSIDE;
+            return enteredIn.get() != OUTSIDE;
         }
     }
 
@@ -94,11 +95,11 @@ public final class GracePeriods {
         VarHandle.fullFence(); // either a reader sees that a place is gone, or this thread sees the reader
         long oldest = OUTSIDE;
         while (!temporary.isEmpty() && oldest == OUTSIDE) { // the first may leave at any moment
-            oldest = temporary.peek().enteredIn;
+            oldest = temporary.peek().enteredIn.get();
             forgetLeft();
         }
         for (int i = 0; i < permanent.size(); i++) {
-            oldest = Math.min(oldest, permanent.get(i).enteredIn);
+            oldest = Math.min(oldest, permanent.get(i).enteredIn.get());
         }
         return oldest;
     }
