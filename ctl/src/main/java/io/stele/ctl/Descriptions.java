@@ -65,7 +65,14 @@ final class Descriptions {
 
             bash, in ~/.bashrc:                source <(stelectl completion bash)
             zsh, in ~/.zshrc after compinit:   source <(stelectl completion zsh)
-            fish, in config.fish:              stelectl completion fish | source""";
+            fish, in config.fish:              stelectl completion fish | source
+
+            If zsh says "command not found: compdef", put "autoload -U compinit && compinit" before its line.
+            A saved copy of the script stays right after an upgrade:
+
+            $ stelectl completion bash >/etc/bash_completion.d/stelectl
+
+            Completion never contacts a server, so it does not offer keys. "stelectl shell" does.""";
 
     static final String INDEX = """
             A label index lets get and watch select the keys under a prefix by the labels in their values.

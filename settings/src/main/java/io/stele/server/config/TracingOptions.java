@@ -19,8 +19,9 @@ final class TracingOptions {
     @Option(
             names = "--distributed-tracing-address",
             defaultValue = "localhost:4317",
-            paramLabel = "HOST:PORT",
-            description = "Collector that receives OTLP over gRPC, without TLS (default: ${DEFAULT-VALUE}).")
+            paramLabel = "ADDRESS",
+            description = "Collector that receives OTLP over gRPC: host:port, unix:///path, or an http or https URL"
+                    + " (default: ${DEFAULT-VALUE}).")
     private String address;
 
     @Option(
