@@ -3,6 +3,8 @@
 # run, in their order, unless they are omitted with a reason. A scenario steps in between them:
 #
 #   page FILE               runs the rest of the previous page, and turns to this one
+#   page FILE#ANCHOR        the same for one section. A section that any scenario names runs only where it is named.
+#   help_of COMMAND...      the same for the lines after "$ " in a command's --help
 #   run_to TEXT             runs the commands before the next one that contains TEXT
 #   run TEXT [PATTERN]      also runs that one, whose output must match PATTERN
 #   refused TEXT PATTERN    the same for a command that must fail
@@ -30,16 +32,43 @@ output=$work/output.log
 
 # blocks LANGUAGES: prints the lines of these blocks without their indentation, each block after its opening fence
 blocks() {
-    awk -v wanted="^\`\`\`($1)\$" '/^ *```/ { indent = index($0, "`"); is_wanted = $1 ~ wanted }
-        is_wanted { print substr($0, indent) }' "$home/$manual_page"
+    section | awk -v wanted="^\`\`\`($1)\$" '/^ *```/ { indent = index($0, "`"); is_wanted = $1 ~ wanted }
+        is_wanted { print substr($0, indent) }'
+}
+
+# Prints the lines of $manual_page, without those of its sections that a scenario names.
+section() {
+    local file=${manual_page%#*}
+    awk -v file="$file" -v wanted="$manual_page" '
+        BEGIN { owner[depth = 0] = file }
+        FILENAME !~ /\.md$/ { if ($1 == "page") named[$2] = 1; next }
+        /^ *```/ { is_code = !is_code }
+        !is_code && /^#+ / {
+            depth = length($1)
+            anchor = tolower(substr($0, depth + 2)); gsub(/[^a-z0-9_ -]/, "", anchor); gsub(/ /, "-", anchor)
+            name = (file "#" anchor) in named ? file "#" anchor : owner[depth - 1]
+            for (below = depth; below <= 6; below++) owner[below] = name
+        }
+        owner[depth] == wanted' "$home"/system-tests/manual/*.sh "$home/$file"
 }
 
 block() { blocks "$1" | awk -v RS="\`\`\`$1\n" -v text="$2" 'index($0, text) { print; found = 1 } END { exit !found }'; }
 
 page() {
     run_rest
-    manual_page=$1 manual_commands=() manual_outputs=() manual_next=0 manual_omitted=()
-    echo "== $1"
+    manual_page=$1
+    read_commands < <(blocks 'sh|console')
+}
+
+help_of() {
+    run_rest
+    manual_page="$* --help"
+    read_commands < <(echo '```console' && "$@" --help | sed -n '/^\s*\$ /,/^\s*$/s/^\s*//p')
+}
+
+read_commands() {
+    manual_commands=() manual_outputs=() manual_next=0 manual_omitted=()
+    echo "== $manual_page"
     local line fence command=''
     while IFS= read -r line; do
         if [[ $line == '```'* ]]; then
@@ -53,8 +82,9 @@ page() {
                 manual_commands+=("$command") manual_outputs+=('') command=''
             fi
         fi
-    done < <(blocks 'sh|console')
-    [[ -z $command ]] || fail "$1 has an incomplete command: $command"
+    done
+    [[ -z $command ]] || fail "$manual_page has an incomplete command: $command"
+    ((${#manual_commands[@]} > 0)) || fail "$manual_page has no commands"
 }
 
 omit() {

@@ -1,7 +1,9 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shares variables with its pages and ../lib/manual.sh
 mkdir -p /mnt/backup /etc/stele
-page docs/backup-storage.md
+page docs/backup.md#back-up-to-s3
 omit s3:// 'needs a bucket; the script "backup-s3" has one'
+
+page docs/backup.md#encrypt-the-backup
 run 'key create'
 instead 1840276533 "$(awk '$2 == "primary" { print $1 }' "$output")"
 
@@ -15,4 +17,6 @@ run_to 'key status'
 eventually "retention has deleted the old key's files" prints 'can be removed' \
     stele backup key status /etc/stele/backup.key --backup-dir /mnt/backup/stele
 run 'backup extract' 'at revision 2 '
+
+page docs/backup.md#delete-old-backup-histories
 run 'backup prune' 'keep '

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shares variables with its pages and ../lib/manual.sh
-# Installs the cluster of docs/install-by-hand.md, and operates it by the pages that build on it. This host is both m1 and the
-# workstation. There is no systemd, so two functions stand for it: they run the unit's command as the unit's user.
+# Installs a cluster by hand, and operates it by the pages that build on it. This host is both m1 and the workstation.
+# There is no systemd, so two functions stand for it: they run the unit's command as the unit's user.
 declare -A member=()
 
 systemctl() {
@@ -41,6 +41,7 @@ stop_member() {
 await_members() { for i in "$@"; do eventually "m$i is ready" curl -sf "http://10.0.0.$i:2381/readyz"; done; }
 id_of() { stelectl member list | awk -F', ' -v name="$1" '$3 == name { print $1 }'; }
 certify() { issue "$1" stele-member -addext "subjectAltName=$2" -addext extendedKeyUsage=serverAuth,clientAuth; }
+omit_host_commands() { omit '^stele ' 'needs a cluster from stele init; the scenario "hosts" runs it'; }
 
 # A change of the membership is refused until the members have been connected for some seconds.
 run_when_allowed() {
@@ -58,12 +59,17 @@ mkdir -p /etc/systemd/system
 eval "$(manual_page=docs/install.md block sh 'tar xzf')"
 stele --version >/dev/null
 
-page docs/install-by-hand.md
+page docs/install.md#install-by-hand
 run 'systemctl enable'
 for i in 2 3; do start_other $i; done
 await_members 1 2 3
 run 'endpoint status' true
+
+page docs/security.md#enable-authentication
 run 'auth enable' 'Authentication Enabled'
+
+page docs/monitoring.md#sign-in
+omit_host_commands
 instead 'pkcs12 -export' 'pkcs12 -export -passout pass:secret' # it would ask on the terminal
 
 page docs/monitoring.md
@@ -73,9 +79,17 @@ host=10.0.0.2
 run /health '"health":"true"'
 
 page docs/sizing.md
+java_options=$STELE_JAVA_OPTS
+run_rest
+prints 'stele Version' stele --version
+STELE_JAVA_OPTS=$java_options
 
 page docs/upgrade.md
 run 'endpoint status' 'CLUSTER FEATURE LEVEL'
+
+page docs/operate.md#restart-the-members
+
+page docs/security.md#users-and-roles
 
 page docs/security.md
 refused 'get other' 'permission denied'
@@ -92,27 +106,36 @@ if curl -s --cacert ca.crt --cert alice.crt --key alice.key https://10.0.0.1:237
 eventually "the member logs the revocation" prints 'is revoked by' journalctl
 run s_client notAfter
 id=$(id_of m1)
+run 'member update' updated
 issue bob bob
 if STELECTL_CERT=bob.crt STELECTL_KEY=bob.key stelectl get other 2>/dev/null; then fail "bob was served"; fi
 eventually "the denial is recorded" grep -q denied /var/lib/stele/audit.log
 run audit.log bob
 
-page docs/maintenance.md
+page docs/operate.md#add-a-member
+omit_host_commands
 certify m4 IP:10.0.0.4
 run_when_allowed 'member add'
 joining="--initial-cluster-state existing --initial-cluster $(sed -n 's/^STELE_INITIAL_CLUSTER=//p' "$output")"
 start_other 4 "$joining"
 eventually "m4 has started" prints 'started, m4, .*2379' stelectl member list
 run_when_allowed 'member promote'
+
+page docs/operate.md#replace-a-member
+omit_host_commands
 run_when_allowed 'member replace'
 eventually "the old m2 stops by itself" has_ended "${member[2]}"
 rm -r m2.data
 start_other 2 "$joining"
 await_members 1 2 3 4
-run 'member update' updated
+
+page docs/operate.md#remove-a-member
+omit_host_commands
 run_when_allowed 'member remove'
 eventually "m4 stops by itself" has_ended "${member[4]}"
 await_members 1 2 3
+
+page docs/operate.md
 id=$(id_of m3)
 run move-leader 'Leadership transferred'
 run 'stelectl compaction' 'compacted revision'

@@ -4,9 +4,13 @@ serve stele
 page docs/kubernetes.md
 omit '^tar xzf target/release' 'needs the output of deploy/release'
 omit STELECTL_CACERT 'needs the certificates from cert-manager'
+
+page docs/security.md#enable-authentication
+instead ' --no-password' ''
 run 'user add root' <<<$'secret\nsecret'
 
-run STELE_ROSTER
+help_of stele cluster
+run STELE_VOLUME
 interrupt
 ip addr add 10.0.0.9/24 dev switch
 mkdir /var/lib/stele m2 m3

@@ -12,13 +12,14 @@ run recursive=true '"value":"world"'
 page docs/spring-boot.md
 block yaml shop >shop.yml
 
-page docs/fair-use.md
+page docs/operate.md#find-what-takes-the-space
 for name in default/web default/db kube-system/dns; do printf '%4000s' '' | stelectl put /registry/pods/$name; done
+
+page docs/operate.md#fair-use
 block yaml requests-per-second >limits.yaml
 run 'stelectl top' /registry/pods/
 
+page docs/monitoring.md#tracing
+
 page docs/limits.md
 omit journalctl 'shows the log of a member that is overloaded'
-
-page CONTRIBUTING.md
-omit '^system-tests/' 'starts this test'

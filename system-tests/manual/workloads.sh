@@ -1,9 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shares variables with its pages and ../lib/manual.sh
 # The pages whose commands generate load, and so take minutes.
 serve stele
-page docs/seven-questions.md
-
-page docs/tuning.md
+page docs/measure.md#check-the-guarantees
 
 page docs/measure.md
 mkdir old new
@@ -20,7 +18,7 @@ run_to 'stele-bench clean'
 unset -f stele-bench
 run 'stele-bench clean' 'no run has left anything'
 
-page docs/testing.md
+page CONTRIBUTING.md
 export STELE_JAVA_OPTS=$given_java_options
 omit '^system-tests/(install-tools|scripts/|run +[^- ])' 'starts the system tests, of which this is one'
 

@@ -1,4 +1,4 @@
-# docs/kubernetes.md describes installation, TLS, backup, upgrades and recovery.
+# docs/kubernetes.md describes installation, TLS, backup and upgrades, and docs/recovery.md recovery.
 # Below, NAME is the name of the StatefulSet: the release's name, followed by "-stele" unless it contains that already.
 
 # The image built from deploy/Containerfile, in a registry that your nodes can reach.
@@ -44,7 +44,7 @@ admin:
   # A Secret with the keys username and password, of a user with the root role. Set it once you enable authentication.
   passwordSecretName: ""
 
-# Continuous backup: see docs/backup.md and docs/backup-storage.md. Set either s3.url or claimName.
+# Continuous backup: see docs/backup.md. Set either s3.url or claimName.
 backup:
   s3:
     # s3://BUCKET/PREFIX

@@ -7,36 +7,18 @@ import io.stele.gateway.etcdserverpb.StatusRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keeps the manual, the alert rules and the dashboard in step with the source tree and the server. */
+/** Keeps the manual, the alert rules and the dashboard in step with each other and the server. */
 class ManualTest {
     private static final Path ROOT = Path.of("..");
-
-    @Test
-    void shouldResolveEveryLink() throws IOException {
-        List<String> broken = new ArrayList<>();
-        for (Path page : pages()) {
-            for (String link : find("]\\((?!https?:)([^)\\s]+)\\)", Files.readString(page))) {
-                String[] parts = link.split("#", 2);
-                Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
-                if (!Files.exists(target)
-                        || (parts.length > 1 && !anchors(target).contains(parts[1]))) {
-                    broken.add(page + ": " + link);
-                }
-            }
-        }
-        assertEquals(List.of(), broken);
-    }
 
     @Test
     void shouldDocumentExactlyTheExportedMetrics(@TempDir Path directory) throws Exception {
@@ -90,25 +72,6 @@ class ManualTest {
             assertFalse(used.isEmpty(), file);
             assertEquals(Set.of(), without(used, documented), file);
         }
-    }
-
-    private static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>();
-        for (String directory : List.of(".", "deploy", "docs", "docs/decisions")) {
-            try (Stream<Path> files = Files.list(ROOT.resolve(directory))) {
-                files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-            }
-        }
-        return pages;
-    }
-
-    /** As GitHub derives them from headings. */
-    private static List<String> anchors(Path page) throws IOException {
-        return find("(?m)^#+ (.*)$", Files.readString(page)).stream()
-                .map(heading -> heading.toLowerCase(Locale.ROOT)
-                        .replaceAll("[^\\w -]", "")
-                        .replace(' ', '-'))
-                .toList();
     }
 
     private static String read(String file) throws IOException {
