@@ -56,6 +56,7 @@ page docs/operate.md#change-a-setting
 page docs/security.md#users-and-roles
 
 page docs/security.md#with-stele-init
+stelectl user delete alice # the page says that the command creates her
 run 'put app/colour' OK
 if STELECTL_CONTEXT=alice/context stelectl get greeting &>"$output"; then fail "alice may read any key"; fi
 printed 'permission denied'

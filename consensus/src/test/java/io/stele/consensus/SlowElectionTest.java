@@ -82,7 +82,7 @@ final class SlowElectionTest {
         });
     }
 
-    /** The bound of docs/decisions/raft-core.md, for an election that takes so many terms. */
+    /** The bound of docs/design/replication.md#elections, for an election that takes so many terms. */
     private static long boundMs(long paceMs, long terms) {
         return (TIMEOUT_MS + paceMs) * (4 * terms + (1L << terms) - 1);
     }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides from the members' answers to probes whether a read is linearizable. {@code docs/decisions/reads.md} has the
+ * Decides from the members' answers to probes whether a read is linearizable. docs/design/replication.md has the
  * argument.
  *
  * <p>The caller must send every probe after the read began, and must send the read, with the flag {@code committed},

@@ -13,7 +13,7 @@ import io.stele.transport.view.SelectorView;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
-/** The label indexes of one state machine. See {@code docs/decisions/indexes.md}. */
+/** The label indexes of one state machine. See {@code docs/design/storage.md#label-indexes}. */
 public final class Indexes implements IndexesView {
     private final KeySpace space;
     private final MachineMetadata metadata;

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * and the rule is that no member erases the last copy of an acknowledged write.
  *
  * <p>Mistakes happen when the members of each origin have met, and a clone is older than its original's last start.
- * Otherwise no member can know of the loss: see "What Stele assumes" in {@code docs/decisions/safety.md}.
+ * Otherwise no member can know of the loss: see "What Stele assumes" in {@code docs/design/safety.md}.
  */
 final class IdentityScenario {
     /** The feature levels of the release that bootstraps the cluster, and of the one that runs afterwards. */

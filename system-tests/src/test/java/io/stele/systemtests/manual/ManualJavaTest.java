@@ -27,6 +27,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -58,6 +59,7 @@ final class ManualJavaTest {
 
     @ParameterizedTest
     @MethodSource("pagesWithPrograms")
+    @Tag("slow")
     void shouldPrintWhatThePageShows(ManualPage page) throws Exception {
         assertEquals("", compile(page));
         URL[] path = {classes.toUri().toURL()};
@@ -71,6 +73,7 @@ final class ManualJavaTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameTheLineOfAMistake() throws IOException {
         String errors =
                 compile(new ManualPage("a.md", "1. Step\n\n   ```java\n   client.kv();\n   client.vk();\n   ```\n"));

@@ -1,6 +1,6 @@
 package io.stele.server.node.identity;
 
-/** What the search checks. {@code docs/decisions/safety.md} states each in full. */
+/** What the search checks. {@code docs/design/safety.md} states each in full. */
 enum Property {
     ONE_LEADER_PER_TERM,
     COMMITTED_ENTRIES_STAY,
