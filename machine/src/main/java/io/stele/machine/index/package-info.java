@@ -1,2 +1,2 @@
-/** Label indexes: their storage, maintenance and queries. See docs/decisions/indexes.md for the design. */
+/** Label indexes: their storage, maintenance and queries. See docs/design/storage.md for the design. */
 package io.stele.machine.index;

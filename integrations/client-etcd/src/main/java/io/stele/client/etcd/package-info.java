@@ -1,5 +1,41 @@
 /**
  * Translates the client's request frames into calls of etcd's gRPC API, and the responses into reply frames. Retries,
  * failover, logins and the resumption of watches stay in the client. Applications use no type of this package.
+ *
+ * <p>The client relies only on what etcd, its gRPC proxy and HTTP/2 proxies all promise. The files below are in etcd's
+ * source. etcd or a proxy may:
+ *
+ * <ul>
+ *   <li>Run concurrent calls in any order, on any member. The client holds a request back until earlier ones on its
+ *       keys have ended.
+ *   <li>Answer the creations of watches in any order, and ignore their IDs ({@code grpcproxy/watch.go}). The client
+ *       creates one watch at a time, which takes a round trip each.
+ *   <li>Coalesce watches of the same range, and lose their events ({@code grpcproxy/watch_broadcasts.go}). The client
+ *       gives each watch a range of its own, as {@code WatchRange} describes.
+ *   <li>Name a watch's start revision as the cluster's ({@code grpcproxy/watch_broadcast.go}). The client ignores a
+ *       watch header that has no cluster ID.
+ *   <li>Answer a lease query with a lagging member's revision. The client detects a restore only by a linearizable
+ *       request.
+ *   <li>Ignore progress requests ({@code grpcproxy/watch.go}). The client reports only the progress that it can prove.
+ *   <li>Keep watches open while etcd is down or has no leader ({@code grpcproxy/watch.go}). The client asks for the
+ *       member's status every 1.5 s. Where that needs a login, it cannot see a missing leader.
+ *   <li>Keep a watch stream open while its member hangs, and other members answer. The client takes only the stream's
+ *       own responses as signs of life. After three silent seconds it creates and cancels a watch on the stream, and
+ *       after seven it connects again. A member that stays behind the others at one revision counts as silent.
+ *   <li>Pass a call to a member that hangs. The client sends up to two more copies of a handshake that has had no
+ *       response for a second. Once several members have answered, it does the same for reads, keep-alives and new
+ *       watch streams, but never for a write.
+ *   <li>End a stream when the client has sent its last message ({@code grpcproxy/lease.go}). The client keeps the
+ *       stream open until the response.
+ *   <li>Replace an error's code with {@code UNKNOWN} ({@code grpcproxy/kv.go}). The client finds the code by the
+ *       error's text.
+ *   <li>Send a result of any length as one message. The client starts the timeout again after every 32 KiB.
+ *   <li>End a healthy connection with {@code GOAWAY}. The client continues on a new one, with the requests in their
+ *       order.
+ *   <li>Keep the connection while etcd is rolled back. The client checks for a restore when a response has a lower
+ *       revision than one before its request.
+ *   <li>Answer with HTTP status 502, 503 or 504. The client connects again, to another endpoint if it has one, before
+ *       it sends a further request.
+ * </ul>
  */
 package io.stele.client.etcd;
