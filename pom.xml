@@ -17,6 +17,7 @@
 
   <!-- The arrows between modules (ARCHITECTURE.md) are the dependencies in these modules' POMs. -->
   <modules>
+    <module>harness</module>
     <module>membership</module>
     <module>consensus</module>
     <module>storage</module>
@@ -245,6 +246,11 @@
         <artifactId>stele-transport</artifactId>
         <version>${project.version}</version>
         <classifier>sim</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-harness</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>

@@ -6,8 +6,8 @@
 #
 #   STELE_NO_BUILD=1    set by the user: use the existing jars, even if they are outdated
 
-stele_modules=(membership consensus storage index protocol transport machine backup settings node server client
-    integrations/client-etcd ctl gateway simulator perf)
+stele_modules=(harness membership consensus storage index protocol transport machine backup settings node server
+    client integrations/client-etcd ctl gateway simulator perf)
 
 # Prints why the module must be built, or nothing if it is up to date.
 stele_stale() {

@@ -90,6 +90,11 @@
       <version>${micrometer.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

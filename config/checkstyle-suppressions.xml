@@ -6,4 +6,5 @@
   <suppress checks="RegexpSingleline" files="[\\/]target[\\/]"/>
   <!-- Reports and tests name the type of a file system. -->
   <suppress id="mountTable" files="[\\/](perf|test)[\\/]"/>
+  <suppress id="testProcess" files="[\\/](src[\\/]main|system-tests[\\/]data)[\\/]"/>
 </suppressions>

@@ -67,6 +67,10 @@
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-harness</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -150,6 +150,11 @@
       <classifier>sim</classifier>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

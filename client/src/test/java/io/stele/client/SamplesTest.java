@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import io.stele.samples.LoadTree;
 import io.stele.samples.PutGet;
 import java.io.ByteArrayOutputStream;
@@ -53,17 +54,8 @@ class SamplesTest {
     @Test
     void shouldRunWithoutJvmFlags() throws Exception {
         try (FakeServer server = new FakeServer()) {
-            Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            PutGet.class.getName(),
-                            server.endpoint())
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-            assertEquals(0, process.waitFor(), output);
+            String output = Program.jdk("java")
+                    .output("-cp", System.getProperty("java.class.path"), PutGet.class.getName(), server.endpoint());
             assertTrue(output.contains("greeting/fr = bonjour"), output);
         }
     }

@@ -3,6 +3,7 @@ package io.stele.ctl;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.Octets;
 import io.stele.ctl.text.Words;
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,15 +58,16 @@ final class ScriptRecorder {
     }
 
     private Script.Outcome run(Script.Step step) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(program));
+        List<String> arguments = new ArrayList<>();
         for (String word : Words.split(leases.fill(step.command))) {
-            command.add(Octets.text(word));
+            arguments.add(Octets.text(word));
         }
         Path input = Files.createTempFile("script", ".in");
         Path output = Files.createTempFile("script", ".out");
         Path errors = Files.createTempFile("script", ".err");
         Files.write(input, Octets.bytes(step.input.toString()));
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = Program.of(program)
+                .builder(arguments)
                 .redirectInput(input.toFile())
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile());

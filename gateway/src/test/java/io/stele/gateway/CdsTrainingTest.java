@@ -1,13 +1,13 @@
 package io.stele.gateway;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import io.stele.server.cli.Main;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,20 +16,11 @@ final class CdsTrainingTest {
     @Test
     void shouldRunTheSampleLoadWithoutTheOperatorsDirectories(@TempDir Path directory) throws Exception {
         Path wal = directory.resolve("wal");
-        ProcessBuilder command = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@../config/jvm.flags",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "rehearse");
-        command.environment().put("STELE_WAL_DIR", wal.toString());
-        command.environment().put("ETCD_WAL_DIR", wal.toString());
 
-        Process process = command.redirectErrorStream(true).start();
-        String log = new String(process.getInputStream().readAllBytes(), UTF_8);
+        String log = Program.java(Main.class.getName())
+                .with(Map.of("STELE_WAL_DIR", wal.toString(), "ETCD_WAL_DIR", wal.toString()))
+                .output("rehearse");
 
-        assertEquals(0, process.waitFor(), log);
         assertTrue(log.contains("of 24 sample requests succeeded"), log);
         assertFalse(Files.exists(wal));
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.stele.harness.Program;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.TlsContext;
@@ -30,26 +31,20 @@ final class PausedJsonReadersTest {
 
     @Test
     void shouldServeAllWithASmallHeap(@TempDir Path directory) throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "@../config/jvm.flags",
+        Program.Result result = Program.java(
+                        Child.class.getName(),
                         "-ea",
                         "-Xmx80m",
                         "-XX:MaxDirectMemorySize=2g",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Program.class.getName(),
-                        directory.toString())
-                .redirectErrorStream(true)
-                .start();
-        String log = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), log);
+                        "-XX:+ExitOnOutOfMemoryError")
+                .run(directory.toString());
+
+        assertEquals(0, result.exitCode(), result.output());
     }
 
     /** The member and its readers, in a JVM of their own. */
-    static final class Program {
-        private Program() {}
+    static final class Child {
+        private Child() {}
 
         public static void main(String[] args) throws Exception {
             Path directory = Path.of(args[0]);

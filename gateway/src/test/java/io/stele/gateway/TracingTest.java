@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status;
 import io.stele.gateway.OtlpReceiver.Span;
 import io.stele.gateway.node.RequestWriter;
+import io.stele.harness.Program;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.TraceParent;
 import io.stele.transport.TracedFrame;
@@ -163,8 +164,8 @@ final class TracingTest {
     }
 
     /** A member with these flags serves traced requests, in a JVM of its own. */
-    static final class Program {
-        private Program() {}
+    static final class Child {
+        private Child() {}
 
         public static void main(String[] flags) throws Exception {
             try (TestNode node = new TestNode(Path.of(flags[0]), Arrays.copyOfRange(flags, 1, flags.length));
@@ -203,18 +204,12 @@ final class TracingTest {
     }
 
     private String runProgram(int exitCode, String classPath, String... flags) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@../config/jvm.flags",
-                "-verbose:class",
-                "-cp",
-                classPath,
-                Program.class.getName(),
-                directory.toString()));
-        command.addAll(List.of(flags));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String log = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(exitCode, process.waitFor(), () -> log.replaceAll("(?m)^.* source: .*\n", ""));
+        List<String> arguments = new ArrayList<>(List.of(directory.toString()));
+        arguments.addAll(List.of(flags));
+        Program.Result result = Program.java(Path.of(".."), classPath, Child.class.getName(), "-verbose:class")
+                .run(arguments);
+        String log = result.output();
+        assertEquals(exitCode, result.exitCode(), () -> log.replaceAll("(?m)^.* source: .*\n", ""));
         return log;
     }
 

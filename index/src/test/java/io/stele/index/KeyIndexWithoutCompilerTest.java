@@ -1,11 +1,10 @@
 package io.stele.index;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -13,17 +12,11 @@ import org.junit.jupiter.api.Test;
 class KeyIndexWithoutCompilerTest {
     @Test
     void shouldHoldKeysOnARuntimeWithoutACompiler() throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "@../config/jvm.flags",
-                        "--limit-modules=java.se,jdk.management,jdk.unsupported",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Lookup.class.getName())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), output);
+        Program.Result result = Program.java(
+                        Lookup.class.getName(), "--limit-modules=java.se,jdk.management,jdk.unsupported")
+                .run();
+
+        assertEquals(0, result.exitCode(), result.output());
     }
 
     static final class Lookup {

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.stele.backup.BackupStore;
 import io.stele.backup.RefusedException;
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,7 +17,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -105,12 +105,8 @@ class S3SetUpTest {
     void shouldTrustTheCaBundleOnly(@TempDir Path root) throws Exception {
         char[] password = "password".toCharArray();
         Path file = root.resolve("store.p12");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
-        command.addAll(List.of("-genkeypair -alias s -keyalg EC -dname CN=s -ext san=ip:127.0.0.1 -storepass password"
-                .split(" ", -1)));
-        command.addAll(List.of("-keystore", file.toString()));
-        assertEquals(0, new ProcessBuilder(command).start().waitFor());
+        String arguments = "-genkeypair -alias s -keyalg EC -dname CN=s -ext san=ip:127.0.0.1 -storepass password";
+        Program.jdk("keytool").in(root).output((arguments + " -keystore " + file.getFileName()).split(" ", -1));
         KeyStore keys = KeyStore.getInstance(file.toFile(), password);
         KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
         managers.init(keys, password);

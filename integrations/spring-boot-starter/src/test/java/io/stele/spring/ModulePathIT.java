@@ -1,15 +1,14 @@
 package io.stele.spring;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleClient;
+import io.stele.harness.Program;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -71,35 +70,20 @@ final class ModulePathIT {
                 .collect(Collectors.joining(File.pathSeparator));
         Files.writeString(directory.resolve("module-info.java"), "open module app { requires io.stele.spring; }");
         Files.writeString(directory.resolve("Main.java"), MAIN);
-        run(directory, "javac", "-proc:none", "-p", modules, "-d", "out", "module-info.java", "Main.java");
+        Program.jdk("javac")
+                .in(directory)
+                .output("-proc:none", "-p", modules, "-d", "out", "module-info.java", "Main.java");
         client.blocking().put("modular/shop.size", "1");
-        String output = run(
-                directory,
-                "java",
-                "-XX:TieredStopAtLevel=1",
-                "-p",
-                modules + File.pathSeparator + "out",
-                "-m",
-                "app/app.Main",
-                "--stele.endpoints=" + stele.endpoints(),
-                "--spring.config.import=stele:modular/");
+        String output = Program.jdk("java")
+                .in(directory)
+                .output(
+                        "-XX:TieredStopAtLevel=1",
+                        "-p",
+                        modules + File.pathSeparator + "out",
+                        "-m",
+                        "app/app.Main",
+                        "--stele.endpoints=" + stele.endpoints(),
+                        "--spring.config.import=stele:modular/");
         assertTrue(output.contains("sizes 1 2"), output);
-    }
-
-    private static String run(Path directory, String... command) throws Exception {
-        command[0] = Path.of(System.getProperty("java.home"), "bin", command[0]).toString();
-        Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertTrue(process.waitFor(2, TimeUnit.MINUTES), Files.readString(output));
-            assertEquals(0, process.exitValue(), Files.readString(output));
-            return Files.readString(output);
-        } finally {
-            process.destroyForcibly();
-        }
     }
 }

@@ -8,11 +8,11 @@ import io.stele.client.ClientContext;
 import io.stele.client.DeleteOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.recipes.PrefixCache;
+import io.stele.harness.Program;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,26 +36,16 @@ final class OtherSystemsTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void shouldWorkWithoutTheFeaturesOfLinux(@TempDir Path directory) throws Exception {
-        Path log = directory.resolve("log");
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "@../../config/jvm.flags",
+        Program.Result result = Program.java(
+                        OtherSystemsTest.class.getName(),
                         "-ea",
-                        "-XX:TieredStopAtLevel=1",
+                        "-Xmx1g",
                         "-Djava.nio.file.spi.DefaultFileSystemProvider=" + WindowsFiles.class.getName(),
                         "-Dos.name=Other", // no library loads its native code for Linux
-                        "-Djava.io.tmpdir=" + directory,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OtherSystemsTest.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertEquals(0, child.waitFor(), Files.readString(log));
-        } finally {
-            child.destroyForcibly();
-        }
+                        "-Djava.io.tmpdir=" + directory)
+                .run();
+
+        assertEquals(0, result.exitCode(), result.output());
     }
 
     public static void main(String[] args) throws IOException {

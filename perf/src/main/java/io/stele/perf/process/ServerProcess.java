@@ -1,5 +1,6 @@
 package io.stele.perf.process;
 
+import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.platform.ProcFiles;
 import java.io.BufferedReader;

@@ -3,6 +3,7 @@ package io.stele.perf.versus;
 import io.grpc.StatusRuntimeException;
 import io.stele.client.SteleException;
 import io.stele.gateway.etcdserverpb.StatusResponse;
+import io.stele.harness.Program;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
@@ -10,7 +11,6 @@ import io.stele.perf.platform.ServerMemory;
 import io.stele.perf.process.DirectoryTree;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Program;
 import io.stele.perf.process.ServerProcess;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
@@ -118,7 +118,7 @@ public final class BenchCluster implements AutoCloseable {
     void start(int member, String... moreFlags) throws IOException, InterruptedException {
         List<String> command =
                 Stream.concat(Stream.of(side.program()), Stream.of(moreFlags)).toList();
-        processes.launch(member, new Program(command, Map.of())).awaitReadyNs();
+        processes.launch(member, new Program(command, Map.of(), null)).awaitReadyNs();
     }
 
     /** Ends one member with SIGKILL and deletes its data. */

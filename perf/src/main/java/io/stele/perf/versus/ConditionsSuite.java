@@ -1,5 +1,6 @@
 package io.stele.perf.versus;
 
+import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Mix;
@@ -7,7 +8,6 @@ import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.process.MemberHosts;
-import io.stele.perf.process.Program;
 import io.stele.perf.versus.Scoreboard.Unit;
 import java.io.IOException;
 import java.time.Duration;

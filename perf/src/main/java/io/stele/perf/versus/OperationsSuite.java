@@ -2,6 +2,7 @@ package io.stele.perf.versus;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Mix;
@@ -10,7 +11,6 @@ import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.option.LengthConverter;
-import io.stele.perf.process.Program;
 import io.stele.perf.versus.Scoreboard.Unit;
 import java.io.IOException;
 import java.nio.file.Files;

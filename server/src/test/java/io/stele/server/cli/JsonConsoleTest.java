@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,18 +44,11 @@ class JsonConsoleTest {
     @Test
     void shouldPrintNothingButJson(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LoggingProcess.class.getName(),
-                        file.toString())
-                .redirectErrorStream(true)
-                .start();
-        List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)
+        List<String> lines = Program.jdk("java")
+                .output("-cp", System.getProperty("java.class.path"), LoggingProcess.class.getName(), file.toString())
                 .lines()
                 .toList();
-        assertEquals(0, process.waitFor());
+
         assertEquals(lines, Files.readAllLines(file));
         for (String line : lines) {
             assertTrue(line.matches(LINE), line);

@@ -6,15 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,15 +76,13 @@ class DiskFileStoreTest extends FileStoreContract {
     void shouldRefuseASecondProcess() throws Exception {
         assertThrows(
                 StorageException.class, this::openStore, "the failed attempt must not release the first store's lock");
-        Process process = new ProcessBuilder(java(SecondProcess.class, directory()))
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertTrue(process.waitFor(60, TimeUnit.SECONDS));
+        Program.Result result =
+                Program.java(SecondProcess.class.getName()).run(directory().toString());
+        String output = result.output();
         String line = "data directory " + directory() + " is in use by another process (pid "
                 + ProcessHandle.current().pid() + ")";
         assertTrue(output.contains("FOREIGN " + line), output);
-        assertEquals(70, process.exitValue(), output);
+        assertEquals(70, result.exitCode(), output);
     }
 
     /** A transient storage error must not look like a missing file, or an empty file would replace the data. */
@@ -118,16 +114,6 @@ class DiskFileStoreTest extends FileStoreContract {
         }
     }
 
-    private static List<String> java(Class<?> main, Path argument) {
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                argument.toString());
-    }
-
     /** Tries to open the directory that the test holds. */
     static final class SecondProcess {
         public static void main(String[] args) throws IOException {
@@ -151,14 +137,12 @@ class DiskFileStoreTest extends FileStoreContract {
         String mounts =
                 "mount -t tmpfs -o size=24m pool $0 && truncate -s 20m $0/disk && mkfs.ext4 -qO ^has_journal $0/disk"
                         + " && mkdir $0/on && mount -o loop $0/disk $0/on && echo mounted && exec \"$@\"";
-        List<String> command = new ArrayList<>(List.of("sh", "-c", "exec unshare -m sh -c \"$@\"", "sh", mounts));
-        command.add(pool.toString());
-        command.addAll(java(ThinDisk.class, pool));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertTrue(process.waitFor(60, TimeUnit.SECONDS));
+        Program.Result result = Program.java(ThinDisk.class.getName())
+                .behind(List.of("sh", "-c", "exec unshare -m sh -c \"$@\"", "sh", mounts, pool.toString()))
+                .run(pool.toString());
+        String output = result.output();
         assumeTrue(output.startsWith("mounted"), output);
-        assertEquals(0, process.exitValue(), output);
+        assertEquals(0, result.exitCode(), output);
     }
 
     /** Grows a file while a page of it cannot be written. */
@@ -168,21 +152,17 @@ class DiskFileStoreTest extends FileStoreContract {
             try (DiskFileStore store = DiskFileStore.open(pool.resolve("on/data"));
                     StoredFile file = store.create("a", 1 << 20);
                     MappedRegion region = file.map(0, 1 << 20)) {
-                run("sync", "-f", pool.resolve("on").toString());
-                run("fallocate", "-d", pool.resolve("disk").toString());
+                Program.of("sync").run("-f", pool.resolve("on").toString());
+                Program.of("fallocate").run("-d", pool.resolve("disk").toString());
                 Path rest = pool.resolve("rest");
                 assertThrows(IOException.class, () -> Files.write(rest, new byte[24 << 20]));
                 region.buffer().putLong(0, 42);
-                run("sync", "-f", pool.resolve("on").toString());
+                Program.of("sync").run("-f", pool.resolve("on").toString());
                 assertThrows(StorageException.class, () -> file.extend(2 << 20));
                 Files.delete(rest);
                 file.extend(2 << 20);
                 assertThrows(StorageException.class, () -> region.sync(0, 4096));
             }
-        }
-
-        private static void run(String... command) throws Exception {
-            new ProcessBuilder(command).inheritIO().start().waitFor();
         }
     }
 
@@ -217,10 +197,8 @@ class DiskFileStoreTest extends FileStoreContract {
                 StoredFile file = store.create("a", 1 << 20)) {
             file.extend(2 << 20);
             // Counts the allocated 512-byte blocks: a sparse file would have none.
-            Process stat = new ProcessBuilder(
-                            "stat", "-c", "%b", parent.resolve("blocks/a").toString())
-                    .start();
-            String blocks = new String(stat.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String blocks = Program.of("stat")
+                    .output("-c", "%b", parent.resolve("blocks/a").toString());
             assertTrue(Long.parseLong(blocks.trim()) * 512 >= 2 << 20, blocks);
         }
     }

@@ -10,8 +10,8 @@ import io.stele.backup.s3.FakeS3;
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
+import io.stele.harness.Program;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Program;
 import io.stele.server.cli.Main;
 import io.stele.systemtests.SmallNode;
 import io.stele.testkit.EmbeddedStele;
@@ -228,11 +228,10 @@ final class BackupStorageTest {
     void shouldLoadNeitherLibraryForAPlainDirectory() throws Exception {
         use(false, false);
         Path classes = root.resolve("classes.log");
-        Map<String, String> environment = new HashMap<>(Program.stele().environment());
+        Map<String, String> environment = new HashMap<>();
         environment.put("JDK_JAVA_OPTIONS", "-Xlog:class+load:file=" + classes);
         flags.addAll(List.of(INTERVAL, "--wal-segment-bytes=4194304"));
-        try (ProcessCluster node =
-                new ProcessCluster(new Program(Program.stele().command(), environment), root, 1, flags)) {
+        try (ProcessCluster node = new ProcessCluster(Program.stele().with(environment), root, 1, flags)) {
             node.startAll();
             await(() -> Files.readString(node.log(0)).contains("wrote a snapshot"));
             node.stop();

@@ -1,10 +1,11 @@
 package io.stele.systemtests.backup;
 
-import io.stele.perf.process.Program;
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A directory that a test can make unwritable. Where user namespaces are allowed, it is a tmpfs in a namespace of its
@@ -21,7 +22,8 @@ final class SmallVolume implements AutoCloseable {
     SmallVolume(Path mountPoint) throws IOException {
         Files.createDirectories(mountPoint);
         Process process = Program.isOnPath("unshare")
-                ? new ProcessBuilder("unshare", "-Urm", "sh", "-c", SCRIPT, mountPoint.toString())
+                ? Program.of("unshare")
+                        .builder(List.of("-Urm", "sh", "-c", SCRIPT, mountPoint.toString()))
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start()
                 : null;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stele.harness.Program;
 import io.stele.perf.cli.BenchCommand;
 import io.stele.perf.cli.Console;
 import io.stele.perf.load.Access;
@@ -11,7 +12,6 @@ import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Program;
 import io.stele.perf.target.Targets;
 import java.io.PrintWriter;
 import java.io.StringWriter;

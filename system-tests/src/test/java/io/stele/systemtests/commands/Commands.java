@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.stele.perf.process.Program;
+import io.stele.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

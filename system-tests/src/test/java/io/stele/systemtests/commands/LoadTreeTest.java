@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stele.harness.Program;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Program;
 import io.stele.samples.LoadTree;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.perf.process.Program;
+import io.stele.harness.Program;
 import io.stele.perf.process.ServerProcess;
 import io.stele.transport.platform.FreePorts;
 import java.io.RandomAccessFile;

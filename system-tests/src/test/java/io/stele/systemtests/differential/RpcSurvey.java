@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.stele.harness.Program;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Program;
 import io.stele.systemtests.differential.RpcClient.Call;
 import io.stele.systemtests.differential.RpcClient.Outcome;
 import io.stele.transport.platform.FreePorts;

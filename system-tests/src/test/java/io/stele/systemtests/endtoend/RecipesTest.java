@@ -25,7 +25,7 @@ import io.stele.client.recipes.Mutex;
 import io.stele.client.recipes.RecipeException;
 import io.stele.client.recipes.Stm;
 import io.stele.client.recipes.WorkQueue;
-import io.stele.perf.process.Program;
+import io.stele.harness.Program;
 import io.stele.samples.WatchPrefix;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
@@ -127,7 +127,7 @@ class RecipesTest {
     @Test
     void shouldHoldALockThroughASignalUntilItsCommandExits(@TempDir Path pipes) throws Exception {
         Path pipe = pipes.resolve("pipe");
-        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        Program.of("mkfifo").output(pipe.toString());
         String command = "exec 3< " + pipe + "; echo begun; read -r line <&3; exit 3";
         try (RandomAccessFile end = new RandomAccessFile(pipe.toFile(), "rw");
                 LeaseSession session = LeaseSession.open(whole, 60).join()) {

@@ -1,6 +1,6 @@
 package io.stele.systemtests.release;
 
-import io.stele.perf.process.Program;
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

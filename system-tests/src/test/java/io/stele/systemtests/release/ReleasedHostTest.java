@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stele.ctl.Cli;
+import io.stele.harness.Program;
 import io.stele.server.cli.Main;
 import io.stele.server.host.JoinToken;
 import io.stele.transport.platform.FreePorts;
@@ -108,15 +109,8 @@ class ReleasedHostTest {
     }
 
     private Process start(String log, Class<?> program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "@../config/jvm.flags",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                program.getName()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = Program.java(program.getName())
+                .builder(List.of(arguments))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve(log).toFile());
         builder.environment().clear();

@@ -2,8 +2,8 @@ package io.stele.systemtests.release;
 
 import io.stele.client.Bytes;
 import io.stele.client.Op;
+import io.stele.harness.Program;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Program;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

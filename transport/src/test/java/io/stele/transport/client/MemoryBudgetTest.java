@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import io.stele.transport.client.MemoryBudget.Use;
 import java.io.BufferedReader;
 import java.nio.file.Files;
@@ -55,9 +56,9 @@ final class MemoryBudgetTest {
                 .filter(line -> line.startsWith("direct="))
                 .collect(Collectors.joining("\n"));
         List<String> command =
-                new ArrayList<>(List.of("bash", "-c", "for memory; do\n" + formula + "\necho $direct; done", "-"));
+                new ArrayList<>(List.of("-c", "for memory; do\n" + formula + "\necho $direct; done", "-"));
         sizes.forEach(size -> command.add(size.toString()));
-        try (BufferedReader output = new ProcessBuilder(command).start().inputReader()) {
+        try (BufferedReader output = Program.of("bash").builder(command).start().inputReader()) {
             return output.lines().map(Long::valueOf).toList();
         }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stele.harness.Program;
 import io.stele.transport.SendResult;
 import io.stele.transport.platform.LinuxUdpOffload;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -115,14 +115,13 @@ class AeronPeerLinkTest extends PeerLinkContract {
 
     /** Writing to an unallocated page would end the process on a full disk. */
     @Test
-    void shouldPreallocateItsBuffersOnDisk() throws IOException {
+    void shouldPreallocateItsBuffersOnDisk() throws IOException, InterruptedException {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         one.link.addPeer(2, freeAddress());
         try (one.link;
                 Stream<Path> files = Files.walk(directory.resolve("aeron-0"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Process stat = new ProcessBuilder("stat", "-c", "%b", file.toString()).start();
-                String blocks = new String(stat.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+                String blocks = Program.of("stat").output("-c", "%b", file.toString());
                 long missing = Files.size(file) - 512 * Long.parseLong(blocks.trim());
                 assertTrue(missing <= 0, file + " lacks " + missing + " bytes");
             }

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslHandler;
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -110,15 +111,15 @@ class EtcdCertificatesTest {
             port = free.getLocalPort();
         }
         Path log = directory.resolve("etcd.log");
-        Process etcd = new ProcessBuilder(
-                        System.getProperty("etcd"),
+        Process etcd = Program.of(System.getProperty("etcd"))
+                .in(directory)
+                .builder(List.of(
                         "--listen-client-urls=https://127.0.0.1:" + port,
                         "--advertise-client-urls=https://127.0.0.1:" + port,
                         "--listen-peer-urls=http://127.0.0.1:0",
                         "--cert-file=" + server.certFile(),
                         "--key-file=" + server.keyFile(),
-                        "--trusted-ca-file=" + server.trustedCaFile())
-                .directory(directory.toFile())
+                        "--trusted-ca-file=" + server.trustedCaFile()))
                 .redirectError(log.toFile())
                 .start();
         try {

@@ -3,11 +3,11 @@ package io.stele.client.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.testkit.SteleExtension;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,16 +65,10 @@ final class PackagedIT {
         }
     }
 
-    private static String run(Proxy proxy, String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
-        command.addAll(List.of(options));
-        command.addAll(List.of("OnEtcd", proxy.endpoint()));
-        Process program = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try {
-            String output = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return output.replaceAll("(?m)^(NOTE: )?Picked up .*\n|^WARNING: .*\n", ""); // the JVM's own lines
-        } finally {
-            program.destroyForcibly();
-        }
+    private static String run(Proxy proxy, String... options) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.addAll(List.of("OnEtcd", proxy.endpoint()));
+        String output = Program.jdk("java").run(arguments).output();
+        return output.replaceAll("(?m)^(NOTE: )?Picked up .*\n|^WARNING: .*\n", ""); // the JVM's own lines
     }
 }

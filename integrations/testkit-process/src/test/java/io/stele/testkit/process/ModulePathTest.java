@@ -2,11 +2,11 @@ package io.stele.testkit.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.harness.Program;
 import java.io.File;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -63,14 +63,14 @@ final class ModulePathTest {
         try (ProcessStele stele = ProcessStele.start()) {
             assertEquals(
                     "1true",
-                    run(
-                            directory,
-                            "java",
-                            "-p",
-                            modulePath + File.pathSeparator + "out",
-                            "-m",
-                            "app/app.Main",
-                            stele.endpoints()));
+                    Program.jdk("java")
+                            .in(directory)
+                            .output(
+                                    "-p",
+                                    modulePath + File.pathSeparator + "out",
+                                    "-m",
+                                    "app/app.Main",
+                                    stele.endpoints()));
         }
     }
 
@@ -79,7 +79,9 @@ final class ModulePathTest {
         String modulePath = compile("stele.transport", TRANSPORT_MAIN);
         assertEquals(
                 "OK TLS_1_3",
-                run(directory, "java", "-p", modulePath + File.pathSeparator + "out", "-m", "app/app.Main"));
+                Program.jdk("java")
+                        .in(directory)
+                        .output("-p", modulePath + File.pathSeparator + "out", "-m", "app/app.Main"));
     }
 
     /** As the manual describes it: the jar of Agrona that has a descriptor goes first. */
@@ -90,16 +92,12 @@ final class ModulePathTest {
                 Path.of("../../protocol/target/modules").toAbsolutePath().toString(),
                 compile("io.stele.client", MAIN),
                 "out");
-        run(directory, "jlink", "-p", modulePath, "--add-modules", "app", "--output", "image");
+        Program.jdk("jlink").in(directory).output("-p", modulePath, "--add-modules", "app", "--output", "image");
         try (ProcessStele stele = ProcessStele.start()) {
             assertEquals(
                     "1true",
-                    run(
-                            directory,
-                            directory.resolve("image/bin/java").toString(),
-                            "-m",
-                            "app/app.Main",
-                            stele.endpoints()));
+                    Program.of(directory.resolve("image/bin/java").toString())
+                            .output("-m", "app/app.Main", stele.endpoints()));
         }
     }
 
@@ -113,7 +111,11 @@ final class ModulePathTest {
                 required(ModuleFinder.of(jars), module).distinct().collect(Collectors.joining(File.pathSeparator));
         Files.writeString(directory.resolve("module-info.java"), "module app { requires " + module + "; }");
         Files.writeString(directory.resolve("Main.java"), main);
-        assertEquals("", run(directory, "javac", "-p", modulePath, "-d", "out", "module-info.java", "Main.java"));
+        assertEquals(
+                "",
+                Program.jdk("javac")
+                        .in(directory)
+                        .output("-p", modulePath, "-d", "out", "module-info.java", "Main.java"));
         return modulePath;
     }
 
@@ -129,18 +131,5 @@ final class ModulePathTest {
 
     private static String location(ModuleReference module) {
         return Path.of(module.location().orElseThrow()).toString();
-    }
-
-    private static String run(Path directory, String... command) throws Exception {
-        command[0] = Path.of(System.getProperty("java.home"), "bin")
-                .resolve(command[0])
-                .toString();
-        Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), output);
-        return output;
     }
 }

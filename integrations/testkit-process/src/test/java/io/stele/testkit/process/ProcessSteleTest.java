@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.SteleClient;
+import io.stele.harness.Program;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -64,12 +65,8 @@ final class ProcessSteleTest {
 
     @Test
     void shouldCleanUpAfterAKilledJvm(@TempDir Path temporary) throws Exception {
-        Process victim = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djava.io.tmpdir=" + temporary,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Victim.class.getName())
+        Process victim = Program.java(Victim.class.getName(), "-Djava.io.tmpdir=" + temporary)
+                .builder(List.of())
                 .start();
         List<ProcessHandle> children;
         try {

@@ -2,6 +2,7 @@ package io.stele.server.node.platform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,17 +18,10 @@ class NameCacheTest {
     @Test
     void shouldSeeANameAppearAndMoveAtOnce(@TempDir Path directory) throws IOException, InterruptedException {
         Path seen = directory.resolve("seen");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Lookups.class.getName(),
-                        seen.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
 
-        assertEquals(0, process.waitFor());
+        Program.java(Lookups.class.getName(), "-Djdk.net.hosts.file=" + directory.resolve("hosts"))
+                .output(seen.toString());
+
         assertEquals(List.of("unknown", "127.0.0.2", "127.0.0.12"), Files.readAllLines(seen));
     }
 

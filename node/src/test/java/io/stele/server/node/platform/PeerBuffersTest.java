@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -83,12 +84,8 @@ class PeerBuffersTest {
     @Test
     void shouldKeepTheBuffersOfRunningProcesses() throws IOException, InterruptedException {
         String name = "stele-other-1a2b";
-        Process other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Holder.class.getName(),
-                        memory.resolve(name + "." + DEAD + ".lock").toString())
+        Process other = Program.java(Holder.class.getName())
+                .builder(List.of(memory.resolve(name + "." + DEAD + ".lock").toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {

@@ -1,7 +1,7 @@
 package io.stele.perf.dev.fencing;
 
+import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.process.Program;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

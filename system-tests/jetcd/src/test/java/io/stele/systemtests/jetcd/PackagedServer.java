@@ -1,7 +1,7 @@
 package io.stele.systemtests.jetcd;
 
+import io.stele.harness.Program;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Program;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
