@@ -477,6 +477,8 @@
           <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. -->
           <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerInUse} -XX:InlineSmallCode=800 -XX:FreqInlineSize=150 -XX:MaxInlineLevel=9 ${jvm.flags}</argLine>
           <systemPropertyVariables>
+            <!-- For io.stele.harness.Tier. -->
+            <test.excludedTags>${test.excludedTags}</test.excludedTags>
             <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             <!-- The rules match names, so ArchUnit need not load the libraries. -->

@@ -130,6 +130,7 @@ class FailoverTest {
 
     /** A member advertises an address that leads to another cluster from here. */
     @Test
+    @Tag("slow")
     void shouldNotWriteToAnotherClusterAtAnAdvertisedAddress() throws Exception {
         FakeCluster others = new FakeCluster(78);
         try (FakeServer otherCluster = new FakeServer(0, new TreeMap<>(), others, 3)) {

@@ -18,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -127,6 +128,7 @@ class RecipeFailuresTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportAShortLeaseLostBeforeALongOne() throws Exception {
         try (SteleClient client = SteleClient.connect(server.endpoint())) {
             BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
@@ -151,6 +153,7 @@ class RecipeFailuresTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportALostLeaseWhileTheConnectionIsFull() throws Exception {
         try (SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(server.endpoint())

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class SamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoadATreeWhileTheServerIsRestartedAndFindEveryDifference() throws Exception {
         Path tree = tree();
         Path record = directory.resolve("acknowledged");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.ModelCluster.Node;
+import io.stele.harness.Tier;
 import io.stele.transport.codec.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,7 +195,7 @@ final class SpreadReadsTest {
 
     @Test
     void shouldNeverReturnAnOldRevision() {
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < Tier.count(10, 100); seed++) {
             cluster = new ModelCluster(3 + seed % 3, seed);
             connect(cluster.context().requestTimeout(Duration.ofMinutes(5)).inFlightMax(seed % 4 == 0 ? 2 : 100));
             seenRevision = 0;

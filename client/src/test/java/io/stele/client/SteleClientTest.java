@@ -437,6 +437,7 @@ class SteleClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTimeOutRequestsBehindAFullSocket() throws Exception {
         try (SteleClient client = SteleClient.connect(
                 new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
@@ -454,6 +455,7 @@ class SteleClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldOpenASessionWhenThereIsCapacityAgain() {
         try (SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(server.endpoint())
@@ -492,6 +494,7 @@ class SteleClientTest {
 
     /** TCP would retransmit for 15 minutes, and every request on the connection would time out. */
     @Test
+    @Tag("slow")
     void shouldLeaveAConnectionOnWhichARequestWasLost() {
         try (SteleClient client = SteleClient.connect(
                 new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(2)))) {

@@ -3,6 +3,7 @@ package io.stele.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.membership.Membership;
 import io.stele.membership.MembershipChange;
 import io.stele.membership.MembershipChange.Kind;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * members must converge and make progress. Replay a seed with {@code -Dstele.seed=N}.
  */
 final class RandomClusterTest {
-    private static final int SEEDS = Integer.getInteger("stele.seeds", 500);
+    private static final int SEEDS = Integer.getInteger("stele.seeds", Tier.count(100, 500));
     private static final int STEPS = 4000;
     private static final int JOINER_MAX = 7;
     private static final Kind[] KINDS = Kind.values();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.TimedCluster.Pace;
+import io.stele.harness.Tier;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,20 +13,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a 250 ms election timeout, on disks and networks that are much slower than that for some or all members. */
 final class SlowElectionTest {
-    private static final int SEEDS = Integer.getInteger("stele.seeds", 40);
-    private static final int QUICK_SEEDS = 4;
+    private static final int SEEDS = Integer.getInteger("stele.seeds", Tier.count(2, 40));
     private static final long TIMEOUT_MS = 250;
 
     @ParameterizedTest
-    @CsvSource({"0,400", "300,400", "3000,0"})
-    void shouldElectTransferAndRead(int syncMs, int roundTripMs) {
-        TimedCluster.forSeeds(QUICK_SEEDS, seed -> run(seed, syncMs, roundTripMs));
-    }
-
-    @Tag("slow")
-    @ParameterizedTest
     @CsvSource({"100,0", "300,0", "3000,0", "0,200", "0,400", "0,1500", "300,400", "3000,400"})
-    void shouldElectTransferAndReadForManySeeds(int syncMs, int roundTripMs) {
+    void shouldElectTransferAndRead(int syncMs, int roundTripMs) {
         TimedCluster.forSeeds(SEEDS, seed -> run(seed, syncMs, roundTripMs));
     }
 

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ final class ConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStreamLongRangesInOrder() {
         try (FakeServer server = new FakeServer()) {
             StringBuilder commands = new StringBuilder();
@@ -109,6 +111,7 @@ final class ConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportAnUnreachableServer() throws IOException {
         int unused;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

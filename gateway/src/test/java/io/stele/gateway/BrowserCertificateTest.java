@@ -20,10 +20,12 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the key browser may read with a certificate, and on a metrics port. */
+@Tag("slow")
 final class BrowserCertificateTest {
     private static final KeyPair CA_KEYS = CertificateSigner.newKeys();
     private static final String OWN_PAGE = "same-origin";

@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -208,6 +209,7 @@ final class CallerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldImportOverTlsAndNameAWrongCa() {
         String url = "https://127.0.0.1:" + node.tlsPort();
         assertEquals(0, Main.run(new String[] {

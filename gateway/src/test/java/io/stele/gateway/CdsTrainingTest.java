@@ -8,10 +8,12 @@ import io.stele.server.cli.Main;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If the training run fails, {@code bin/stele} only starts more slowly, so nothing else would show it. */
+@Tag("slow")
 final class CdsTrainingTest {
     @Test
     void shouldRunTheSampleLoadWithoutTheOperatorsDirectories(@TempDir Path directory) throws Exception {

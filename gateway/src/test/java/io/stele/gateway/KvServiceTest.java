@@ -79,6 +79,7 @@ class KvServiceTest {
 
     /** The node scans the keys in slices, and sends nothing until the last. */
     @Test
+    @Tag("slow")
     void shouldFindOneOfThousandsOfKeys() {
         for (int i = 0; i < 50; i++) {
             TxnRequest.Builder hundred = TxnRequest.newBuilder();
@@ -112,6 +113,7 @@ class KvServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadRangesInATransactionBeyondTheLimitOfOneReply() {
         for (int i = 0; i < 15; i++) {
             kv.put(put("wide/" + i, Integer.toString(i % 10).repeat(1_000_000)));
@@ -159,6 +161,7 @@ class KvServiceTest {
 
     /** The calls of a thread share a connection to the node, so a long response must not hold up the others. */
     @Test
+    @Tag("slow")
     void shouldServeOthersDuringALongResponse() throws Exception {
         ByteString value = ByteString.copyFrom(new byte[1_000_000]);
         for (int i = 0; i < 30; i++) {
@@ -253,6 +256,7 @@ class KvServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerARangeOfManyMegabytes() {
         Random random = new Random(7);
         byte[] value = new byte[100_000];

@@ -26,10 +26,12 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls that require a leader, on a member whose only peer has stopped. */
+@Tag("slow")
 class LeaderLossTest {
     private static final long WAIT_MAX_SECONDS = 60;
     private static final String NO_LEADER = "UNAVAILABLE: etcdserver: no leader";

@@ -18,11 +18,13 @@ import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.transport.ApiError;
 import io.stele.transport.platform.FreePorts;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A learner serves only what an etcd learner serves, so that clients move to another member. */
+@Tag("slow")
 class LearnerTest {
     private static final RangeRequest STALE =
             range("k", "").setSerializable(true).build();

@@ -47,6 +47,7 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,6 +99,7 @@ final class PermissionMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEnforcePermissionsOverGrpcJsonAndWebSocket() throws Exception {
         V3Calls calls = secured.calls;
         for (V3Case one : v3Cases()) {

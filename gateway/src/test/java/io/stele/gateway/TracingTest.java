@@ -95,6 +95,7 @@ final class TracingTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeAndDropSpansWhileTheCollectorHangs() throws Exception {
         int count = 6000;
         CompletableFuture<Void> recovered = new CompletableFuture<>();
@@ -121,6 +122,7 @@ final class TracingTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeWhileTheCollectorIsDown() throws Exception {
         try (Socket notListening = new Socket()) {
             notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -136,6 +138,7 @@ final class TracingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:%d", "passthrough:///127.0.0.1:%d", "dns:127.0.0.1:%d"})
+    @Tag("slow")
     void shouldExportTheTraceStateToEachFormOfAddress(String form) throws Exception {
         try (OtlpReceiver receiver = new OtlpReceiver(0, received::add);
                 TestNode node = new TestNode(
@@ -153,6 +156,7 @@ final class TracingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b:1", "ftp://127.0.0.1:1", "127.0.0.1:70000"})
+    @Tag("slow")
     void shouldServeWithUnusableSettings(String address) {
         try (TestNode node = new TestNode(
                 directory,

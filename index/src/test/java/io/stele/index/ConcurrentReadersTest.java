@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reader threads against a writer that grows, fills, shrinks and closes the Chronicle index. */
@@ -46,6 +47,7 @@ class ConcurrentReadersTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldShowReadersOnlyWholeAndCurrentEntries() throws InterruptedException, ExecutionException {
         try (ChronicleKeyIndex index = new ChronicleKeyIndex(context)) {
             readers.add(threads.submit(() -> read(new IndexDriver(index), new Random(2))));

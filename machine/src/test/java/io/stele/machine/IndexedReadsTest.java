@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.KeyIndex;
 import io.stele.index.sim.HeapKeyIndex;
@@ -22,12 +23,13 @@ import io.stele.storage.page.cursor.Cursor;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replies from the key index, on the node's thread and beside it, against those of a machine that has no index. */
 class IndexedReadsTest {
@@ -51,7 +53,7 @@ class IndexedReadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void shouldReplyWithTheSameBytesAsTheTreesAtEveryStepOfAnApply(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
@@ -77,6 +79,10 @@ class IndexedReadsTest {
             }
         }
         assertTrue(hitCount > 1000 && longHitCount > 20, hitCount + " hits, " + longHitCount + " with long values");
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Tier.count(1, 3));
     }
 
     @Test

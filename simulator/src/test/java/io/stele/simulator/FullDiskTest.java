@@ -9,6 +9,7 @@ import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.Ballast;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,6 +30,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefusePutsAndLetDeletesFreeSpace() {
         world.boot();
         world.runUntil("ready", world::isReady);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.machine.AuthRequests;
 import io.stele.machine.MachineFixture;
 import io.stele.machine.MachineRestore;
@@ -71,7 +72,7 @@ class EtcdExportTest {
     @Test
     void shouldExportOnlyWhatCompactionRetains() throws IOException {
         long listedCount = 0;
-        for (long seed = 1; seed <= 6; seed++) {
+        for (long seed = 1; seed <= Tier.count(2, 6); seed++) {
             try (MachineFixture lazy = new MachineFixture().withExtents();
                     MachineFixture swept = new MachineFixture()) {
                 RequestGenerator requests = new RequestGenerator(seed, seed % 2 == 0 ? 30 : 400, 5);

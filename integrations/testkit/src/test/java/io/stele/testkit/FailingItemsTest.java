@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -25,6 +26,7 @@ final class FailingItemsTest {
     private static final Duration TTL = Duration.ofMinutes(1);
 
     @Test
+    @Tag("slow")
     void shouldServeOtherItemsWhileOneIsDelayed(SteleClient client) {
         WorkQueue queue = new WorkQueue(client, "delays");
         queue.put(Bytes.of("bad")).join();

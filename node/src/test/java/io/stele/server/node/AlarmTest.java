@@ -18,6 +18,7 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -132,6 +133,7 @@ final class AlarmTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldEndAPausedReaderBeforeItFillsTheDisk(boolean isSnapshot) {
         cluster = new SimCluster(1);
         cluster.reserveBytes = 4 << 20;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster.Member;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log that a restart replays stays short although checkpoints are much slower than writes. */
@@ -33,6 +34,7 @@ final class CheckpointPaceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldDelayWritesToBoundTheLog() {
         for (int batchCount : new int[] {70, 100, 130}) {
             try (SimCluster cluster = new SimCluster(1)) {

@@ -13,6 +13,7 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ final class ForgottenBootstrapTest {
 
     @ParameterizedTest
     @CsvSource({"2, false", "3, false", "8, false", "2, true", "8, true"})
+    @Tag("slow")
     void shouldTakeNoEmptyEntryForAWrite(int entryCount, boolean isRemembered) {
         Member late = interruptBootstrap(1, entryCount);
         long lastTerm = late.node.raft().term();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.machine.cluster.StopQueue.Entry;
 import io.stele.machine.request.RequestType;
 import io.stele.server.node.SimCluster.Member;
@@ -14,13 +15,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class StopQueueTest {
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void shouldAgreeOnExactlyThePresentRequestsDespiteCrashes(long seed) {
         Random random = new Random(seed);
         try (SimCluster cluster = new SimCluster(3)) {
@@ -53,6 +55,10 @@ class StopQueueTest {
                 }
             }
         }
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Tier.count(1, 4));
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class LoadRunnerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndByDurationAndReportEverySecondOnce() throws InterruptedException {
         Phase phase = new Phase(
                 Mix.of(Operation.PUT), KEYS, 4, 0, TimeUnit.MILLISECONDS.toNanos(1200), 0, false, false, 0, 1);

@@ -9,10 +9,12 @@ import io.stele.server.node.survivor.Survivor;
 import io.stele.storage.file.FileStore;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stopped member's disk shows what the member reports once it runs. */
+@Tag("slow")
 final class StoredSurvivorTest {
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "value-15", "value-25", "header", "wal", "roots"})

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.backup.restore.Times;
+import io.stele.harness.Tier;
 import io.stele.server.cli.BackedUpMember.Outcome;
 import io.stele.server.cli.FaultyStore.Fault;
 import java.io.IOException;
@@ -19,11 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs a member's backup and every {@code stele backup} command against a destination that fails in every way short of
@@ -47,7 +46,7 @@ final class BackupFaultSeedsTest {
     private int outputCount;
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {0, 1})
+    @MethodSource("seeds")
     void shouldOutlastFaults(long seed) throws IOException {
         member = new BackedUpMember(root, seed);
         member.isEncrypted = member.random.nextBoolean();
@@ -60,15 +59,9 @@ final class BackupFaultSeedsTest {
         runCommands();
     }
 
-    @Tag("slow")
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("moreSeeds")
-    void shouldOutlastFaultsFromMoreSeeds(long seed) throws IOException {
-        shouldOutlastFaults(seed);
-    }
-
-    static LongStream moreSeeds() {
-        return LongStream.range(Long.getLong("stele.backup.firstSeed", 2), Long.getLong("stele.backup.seeds", 14));
+    static LongStream seeds() {
+        return LongStream.range(
+                Long.getLong("stele.backup.firstSeed", 0), Long.getLong("stele.backup.seeds", Tier.count(1, 14)));
     }
 
     private void runAgent() throws IOException {

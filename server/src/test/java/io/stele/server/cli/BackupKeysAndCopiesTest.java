@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ final class BackupKeysAndCopiesTest {
 
     @ParameterizedTest
     @CsvSource({"false, 5", "false, 100000", "true, 100000"})
+    @Tag("slow")
     void shouldLeaveTheOldKeyAndSayWhenItCanGo(boolean isBusy, long snapshotSeconds) throws IOException {
         member.isEncrypted = true;
         member.retentionMs = MINUTE_MS;
@@ -82,6 +84,7 @@ final class BackupKeysAndCopiesTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "false, true"})
+    @Tag("slow")
     void shouldRefuseToWritePlainTextUnlessToldTo(boolean wasPlain, boolean isCompressed) throws IOException {
         member.isCompressed = isCompressed;
         member.isEncrypted = !wasPlain;
@@ -106,6 +109,7 @@ final class BackupKeysAndCopiesTest {
     /** The original stays idle, so the copy has been in the very state with which the original's series ends. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void shouldKeepACopyApartFromTheOriginal(boolean isBlockCopy) throws IOException {
         member.retentionMs = MINUTE_MS;
         backUp();

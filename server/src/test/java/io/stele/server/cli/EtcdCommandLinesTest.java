@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class EtcdCommandLinesTest {
                 "auth-token",
                 "cipher-suites"
             })
+    @Tag("slow")
     void shouldUseTheDefaultForAnEmptyValue(String flag) {
         assertEquals(parse(), parse("--" + flag + "="));
         assertEquals(parse(), parse("--" + flag, ""));

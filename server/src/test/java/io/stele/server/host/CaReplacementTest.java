@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerOptions;
@@ -20,10 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 class CaReplacementTest {
@@ -33,7 +35,7 @@ class CaReplacementTest {
     private final Map<String, Host> hosts = new TreeMap<>();
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("seeds")
     void shouldKeepAllHostsTrustingEachOtherWhereverItIsInterrupted(int seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         ClusterCa.Authority old = ClusterCa.Authority.create(Instant.now());
@@ -78,6 +80,10 @@ class CaReplacementTest {
                     old.key(), ClusterCa.load(host.directory()).authority().key());
             assertFalse(Files.exists(host.directory().nextCaKey()));
         }
+    }
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Tier.count(1, 3));
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class ClusterCaTest {
     private final Instant now = Instant.now();
 
     @Test
+    @Tag("slow")
     void shouldKeepKeysAndNamesAndHalfALifetimeWhereverTheClockJumps() throws IOException {
         HostDirectory host = create("host");
         String key = Files.readString(host.member().keyFile());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
@@ -69,7 +70,7 @@ class JoinAdmissionTest {
     @Test
     void shouldAdmitExactlyOneHostWhateverFails() throws IOException {
         List<MemberRecord> initial = List.copyOf(members.listed);
-        for (int seed = 0; seed < 30; seed++) {
+        for (int seed = 0; seed < Tier.count(8, 30); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             members.listed.clear();
             members.listed.addAll(initial);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +212,7 @@ final class ClusterOriginTest {
     /** The rise to the level of origins has reached the leader's disk, but not the log. */
     @ParameterizedTest
     @CsvSource({"1, ADD", "1, ADD_LEARNER", "3, ADD", "3, ADD_LEARNER"})
+    @Tag("slow")
     void shouldAdmitAfterItsUpgradeAnOlderReleaseThatJoinedDuringTheRise(int level, MemberOperation addition) {
         start(member -> member.featureLevelMax = level);
         cluster.members.forEach(member -> member.featureLevelMax = NEW);

@@ -28,6 +28,7 @@ class EnvironmentTest {
 
     @ParameterizedTest
     @CsvSource({"300,0", "1000,100", "3000,0", "3000,400"})
+    @Tag("slow")
     void shouldBootstrapWhileAllMembersAreSlow(long syncMs, long roundTripMs) {
         Environment slow = new Environment(syncMs * MS_NS, Environment.ALL, roundTripMs * MS_NS, Environment.ALL);
         Seeds.onQuietClusters(3, world -> {
@@ -41,6 +42,7 @@ class EnvironmentTest {
     /** A member that saved the origin or the feature level on its node thread would miss heartbeats. */
     @ParameterizedTest
     @ValueSource(longs = {600, 3000})
+    @Tag("slow")
     void shouldKeepTheFirstLeaderOfSlowMembers(long syncMs) {
         long withinNs = 2 * ProgressCheck.STEPS * syncMs * MS_NS;
         Seeds.onQuietClusters(4, world -> {

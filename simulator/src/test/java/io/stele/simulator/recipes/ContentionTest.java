@@ -55,6 +55,7 @@ final class ContentionTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void shouldCostAboutTheSameWithManyThreads(Recipe recipe) {
         compare(recipe, 1);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.recipes.LeaderLatch;
 import io.stele.client.recipes.PrefixCache;
+import io.stele.harness.Tier;
 import io.stele.simulator.recipes.SimProcess.Contract;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,7 @@ final class HungMemberTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void shouldKeepCachesAndLatchesGoing(int hungMember) {
-        for (int seed = 1; seed <= 8; seed++) {
+        for (int seed = 1; seed <= Tier.count(2, 8); seed++) {
             Events events = new Events(seed);
             Store store = new Store(events);
             SimProcess direct = new SimProcess(events, store, "direct");

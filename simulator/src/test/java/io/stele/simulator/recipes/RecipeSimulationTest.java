@@ -3,6 +3,7 @@ package io.stele.simulator.recipes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.harness.Tier;
 import io.stele.simulator.recipes.SimProcess.Contract;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,8 @@ final class RecipeSimulationTest {
     @EnumSource
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void shouldKeepThePromisesOfTheRecipes(Contract contract) {
-        String[] range = System.getProperty("recipe.seeds", "1..100").split("\\.\\.", 2);
+        String[] range =
+                System.getProperty("recipe.seeds", "1.." + Tier.count(10, 100)).split("\\.\\.", 2);
         long last = Long.parseLong(range[range.length - 1]);
         List<String> failures = new ArrayList<>();
         for (long seed = Long.parseLong(range[0]); seed <= last && failures.size() < FAILURES_MAX; seed++) {
@@ -46,7 +48,7 @@ final class RecipeSimulationTest {
     @ParameterizedTest
     @EnumSource
     void shouldRepeatARunFromItsSeed(Contract contract) {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Tier.count(1, 10); seed++) {
             assertEquals(
                     new RecipeSimulation(contract.name()).applyAsLong(seed),
                     new RecipeSimulation(contract.name()).applyAsLong(seed),

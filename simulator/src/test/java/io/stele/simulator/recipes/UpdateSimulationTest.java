@@ -8,6 +8,7 @@ import io.stele.client.Codec;
 import io.stele.client.KvClient;
 import io.stele.client.Outcome;
 import io.stele.client.SteleException;
+import io.stele.harness.Tier;
 import io.stele.simulator.recipes.SimProcess.Contract;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ final class UpdateSimulationTest {
 
     @Test
     void shouldApplyEachUpdateAtMostOnceAndEndItInTime() {
-        for (long seed = 1; seed <= Long.getLong("update.seeds", 40); seed++) {
+        for (long seed = 1; seed <= Long.getLong("update.seeds", Tier.count(10, 40)); seed++) {
             try {
                 new Run(seed).run();
             } catch (AssertionError | RuntimeException e) {

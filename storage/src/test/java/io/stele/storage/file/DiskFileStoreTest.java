@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ class DiskFileStoreTest extends FileStoreContract {
      * process and end with it.
      */
     @Test
+    @Tag("slow")
     void shouldNotLoseAWriteBackErrorWhileAFileGrows() throws Exception {
         Path pool = Files.createDirectory(parent.resolve("pool"));
         String mounts =

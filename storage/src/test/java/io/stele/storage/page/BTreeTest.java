@@ -3,23 +3,22 @@ package io.stele.storage.page;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.stele.harness.Tier;
 import io.stele.storage.page.layout.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the tree with {@code java.util.TreeMap} on seeded operations, and checks every page along the way. */
 final class BTreeTest {
-    private static final int SEEDS = 50;
-    private static final int WAVE_SEEDS = 10;
+    private static final int SEEDS = Tier.count(3, 50);
+    private static final int WAVE_SEEDS = Tier.count(2, 10);
     private static final int OPERATIONS = 3_000;
 
     @Test
-    @Tag("slow")
     void shouldAgreeWithTreeMap() {
         for (int seed = 0; seed < SEEDS; seed++) {
             run(seed);

@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.layout.Slice;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of neighbouring keys that share their verification. */
@@ -99,7 +102,7 @@ final class BatchTest {
 
     /** Mostly ascending keys, between which everything happens that moves the path, freezes or verifies a page. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("seeds")
     void shouldBulkLoadTheSameTreeAsSingleChanges(int seed) {
         Random random = new Random(seed);
         store.expectBulkLoad();
@@ -122,6 +125,10 @@ final class BatchTest {
         }
         model.count(tree, key(KEYS / 2), null);
         assertIntact();
+    }
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Tier.count(1, 3));
     }
 
     /** Neighbours differ only in their last bytes, so separators are long, and some need longer branches. */

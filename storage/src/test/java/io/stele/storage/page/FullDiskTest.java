@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.checkpoint.Checkpoint;
 import java.nio.ByteOrder;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class FullDiskTest {
     @Test
     void shouldRefusePutsUntilRemovalsHaveFreedSpace() {
-        for (int seed = 0; seed < 12; seed++) {
+        for (int seed = 0; seed < Tier.count(3, 12); seed++) {
             fillAndEmpty(new Random(seed), seed % 2 == 0);
         }
     }
@@ -150,7 +151,7 @@ final class FullDiskTest {
 
     @Test
     void shouldPredictWhetherThereIsSpace() {
-        for (int seed = 0; seed < 12; seed++) {
+        for (int seed = 0; seed < Tier.count(3, 12); seed++) {
             Random random = new Random(seed);
             HeapFileStore files = new HeapFileStore(4 << 20);
             files.lengthMax = 2 << 20;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.cursor.LeafLookahead;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** A byte changes under an open store: every result is right until an operation reports corruption. */
 final class LiveCorruptionTest {
-    private static final int SEEDS = 400;
+    private static final int SEEDS = Tier.count(80, 400);
     private static final int BLOCK = 512;
     private static final int PAGE = 2048;
     private static final int VALUE_MAX = 3000;

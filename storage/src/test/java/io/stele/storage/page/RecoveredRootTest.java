@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** After a process crash, the root found at start-up may be in the page cache but not on the disk. */
 class RecoveredRootTest {
     private static final int CALLS_MAX = 40;
-    private static final int SEEDS = 8;
+    private static final int SEEDS = Tier.count(2, 8);
     private static final PageStoreContext CONTEXT = Stores.context(512, 128 * 1024, 1024);
 
     @Test

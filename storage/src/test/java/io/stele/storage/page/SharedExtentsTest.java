@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
@@ -14,11 +15,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SharedExtentsTest {
@@ -43,7 +46,7 @@ final class SharedExtentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void shouldKeepAnExtentUntilItsReadersHaveLeftAndFreeItThen(long seed) {
         random.setSeed(seed);
         List<Runnable> readers = new ArrayList<>();
@@ -66,6 +69,10 @@ final class SharedExtentsTest {
         readers.forEach(Runnable::run);
         extents.poll();
         assertEquals(0, store.values().awaitingBytes());
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Tier.count(1, 4));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
@@ -222,7 +223,7 @@ class SuperblockTest {
         for (long call = 1; crashed; call++) {
             crashed = false;
             for (DiskFault fault : List.of(DiskFault.CRASH_BEFORE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_AFTER)) {
-                for (int seed = 0; seed < 200; seed++) {
+                for (int seed = 0; seed < Tier.count(20, 200); seed++) {
                     crashed |= crashAt(new SimDisk(), call, fault, seed);
                 }
             }

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,6 +134,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSurviveACompactionWhileItsKeyIsIdle() throws Exception {
         Listener listener = new Listener();
         Watch watch = client.watch().watch("quiet", listener);

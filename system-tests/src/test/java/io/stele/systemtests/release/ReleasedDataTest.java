@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void shouldRestoreASnapshot(Release release) throws Exception {
         unpack(release);
         assertEquals(
@@ -121,6 +123,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @EnumSource(from = "V0_3_0")
+    @Tag("slow")
     void shouldRestoreAContinuousBackup(Release release) throws Exception {
         unpack(release);
         Path restored = directory.resolve("restored");

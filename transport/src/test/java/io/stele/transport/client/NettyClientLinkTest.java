@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The contract over real sockets, on each kind of network thread. */
 class NettyClientLinkTest {
@@ -50,6 +51,7 @@ class NettyClientLinkTest {
     }
 
     @Nested
+    @Tag("slow")
     class WithNio extends OverSockets {
         @Override
         void configure(ClientLinkContext context) {
@@ -58,6 +60,7 @@ class NettyClientLinkTest {
     }
 
     @Nested
+    @Tag("slow")
     class WithSpinning extends OverSockets {
         @Override
         void configure(ClientLinkContext context) {

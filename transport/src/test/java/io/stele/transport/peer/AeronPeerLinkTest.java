@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,6 +144,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
+    @Tag("slow")
     void shouldListenOnceItCan() throws IOException {
         Member one;
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
@@ -258,6 +260,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
 
     /** The system clears a user's shared memory at logout. */
     @Test
+    @Tag("slow")
     void shouldAcceptNewStreamsAfterItsBuffersWereDeleted() throws IOException {
         Path memory = Files.createDirectory(directory.resolve("memory"));
         PeerAddress address = freeAddress();
@@ -300,6 +303,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
 
     /** The copy is followed while the original is silent. It must not win the challenge from its own address. */
     @Test
+    @Tag("slow")
     void shouldFollowAnAnnouncedAddressUntilAProcessAtTheListedOneRespondsAgain() {
         PeerAddress listed = freeAddress();
         PeerAddress own = freeAddress();
@@ -367,6 +371,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
 
     @ParameterizedTest
     @CsvSource({"127.0.0.1, false", "::1, false", "127.0.0.1, true"})
+    @Tag("slow")
     void shouldSendTheDatagramsOfALongFrameInBatches(String host, boolean isDedicated) throws IOException {
         assumeTrue(hasAddress(host), "no such address here");
         try (DatagramChannel probe = DatagramChannel.open()) {

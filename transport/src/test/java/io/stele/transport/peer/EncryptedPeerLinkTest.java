@@ -152,6 +152,7 @@ class EncryptedPeerLinkTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAuthenticateDatagramsOnceBothMembersOfferIt() throws IOException {
         Member one = new Member(1, trusted("one"), freePort());
         authenticatesDatagrams = false;
@@ -325,6 +326,7 @@ class EncryptedPeerLinkTest {
     /** A stalled peer looks like one that may have restarted. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldSendAStalledPeerNothingUnderTheKeysOfItsPreviousProcess(boolean atLevelFour) throws IOException {
         encryptsDatagrams = atLevelFour;
         Member one = new Member(1, trusted("one"), freePort());

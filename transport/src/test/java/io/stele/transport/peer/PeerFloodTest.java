@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ final class PeerFloodTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLimitTheStreamsThatNameAKnownPeer() throws IOException {
         PeerAddress address = freeAddress();
         PeerAddress other = freeAddress();

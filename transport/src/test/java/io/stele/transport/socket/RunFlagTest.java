@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,6 +33,7 @@ class RunFlagTest {
 
     /** An item is published by a release store, as queues do it, just as a run begins. */
     @Test
+    @Tag("slow")
     void shouldNeverMissAnItem() throws InterruptedException {
         Thread giver = new Thread(this::handOver);
         giver.start();

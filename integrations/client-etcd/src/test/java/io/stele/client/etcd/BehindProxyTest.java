@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What proxies and their networks do to the connections of gRPC. */
 @ExtendWith(SteleExtension.class)
+@Tag("slow")
 final class BehindProxyTest {
     private static final Duration TTL = Duration.ofMinutes(2);
 
@@ -149,7 +150,6 @@ final class BehindProxyTest {
 
     /** The response has at least 120 frames, and so takes twice the timeout. */
     @Test
-    @Tag("slow")
     void shouldWaitForAResponseWhileItArrives(EmbeddedStele server, SteleClient direct) throws Exception {
         direct.blocking().put("long/a", "x".repeat(1_000_000));
         direct.blocking().put("long/b", "x".repeat(1_000_000));

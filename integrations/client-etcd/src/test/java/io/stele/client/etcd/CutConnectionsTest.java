@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * watch must deliver exactly that history. With even seeds, the server's protocol also changes between connections.
  */
 @ExtendWith(SteleExtension.class)
+@Tag("slow")
 final class CutConnectionsTest {
     private static final int WRITE_COUNT = 300;
 

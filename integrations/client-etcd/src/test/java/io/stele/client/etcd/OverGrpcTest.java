@@ -131,6 +131,7 @@ final class OverGrpcTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotReadAheadOfASlowListenerOrHandler(SteleClient direct) throws Exception {
         Bytes prefix = Bytes.of("slow/");
         int count = 48;

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ final class PackagedIT {
     private static final Pattern EXAMPLE = Pattern.compile("```java\n([^`]*)```\n\n```text\n([^`]*)```");
 
     @Test
+    @Tag("slow")
     void shouldRunTheExampleOnBothPathsAndNameTheMissingArtifact(EmbeddedStele server, @TempDir Path directory)
             throws Exception {
         Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../../docs/java-etcd.md")));

@@ -14,6 +14,7 @@ import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.WatchOptions;
+import io.stele.harness.Tier;
 import io.stele.testkit.EmbeddedStele;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
@@ -41,7 +42,7 @@ final class SameResultsTest {
             WatchOptions all = WatchOptions.DEFAULT.withPrefix().withPrevious();
             Recorder expected = Recorder.watch(reference, "", all);
             Recorder found = Recorder.watch(client, "", all);
-            for (int step = 0; step < 800; step++) {
+            for (int step = 0; step < Tier.count(200, 800); step++) {
                 Function<SteleClient, CompletableFuture<?>> request = request();
                 assertEquals(
                         describe(request.apply(reference)),

@@ -25,12 +25,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS and tokens over gRPC. The script {@code etcd-client} runs these tests against etcd too. */
 final class SecurityTest {
     @Test
+    @Tag("slow")
     void shouldVerifyTheServerAndPresentACertificate(@TempDir Path directory) throws Exception {
         CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
         CertificateFiles own = ca.issue("server", "127.0.0.1");
@@ -68,6 +70,7 @@ final class SecurityTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReplaceAnExpiredTokenForRequestsWatchesAndLeases() throws Exception {
         try (EmbeddedStele server = EmbeddedStele.start(1, "--bcrypt-cost=4", "--auth-token-ttl=1");
                 Proxy proxy = new Proxy(server.endpoints());

@@ -23,6 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class JwtTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void shouldSignAndVerifyWithEveryMethodFromThePrivateKeyAlone() throws Exception {
         KeyPair rsa = pair("RSA", 2048);
         for (String method : AuthConfig.Jwt.SIGN_METHODS) {

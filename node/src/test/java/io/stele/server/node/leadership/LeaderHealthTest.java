@@ -9,6 +9,7 @@ import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ final class LeaderHealthTest {
 
     @ParameterizedTest
     @CsvSource({"700,700,700", "3000,3000,3000", "2500,900,900", "3000,0,3000"})
+    @Tag("slow")
     void shouldKeepLeadershipUnlessAQuorumIsMuchFaster(long ownMs, long secondMs, long thirdMs) {
         Member leader = cluster.leader();
         long term = leader.node.raft().term();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.leadership.WarmUpPolicy.ClusterUse;
 import io.stele.transport.peer.sim.SimPeerFaults;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,7 @@ final class WarmUpPolicyTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndDuringALargeSnapshot() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ final class RequestedMovesTest implements SimPeerFaults {
         "5,2,1,13",
         "5,3,2,14"
     })
+    @Tag("slow")
     void shouldRegainTheQuorumOnlyByTheOperatorsUpdates(int count, int movedCount, int downCount, long seed) {
         Random random = new Random(seed);
         List<Member> shuffled = start(count, random);

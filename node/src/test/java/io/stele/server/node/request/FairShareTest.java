@@ -16,6 +16,7 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +82,7 @@ class FairShareTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void shouldLetALightClientOvertakeAHeavyOne(boolean isAtLeader) {
         SimClient heavy = connect(isAtLeader ? leader : cluster.follower(), "10.0.0.1");
         SimClient light = connect(leader, "10.0.0.2");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
@@ -114,7 +115,7 @@ final class MixedReadersTest {
     }
 
     static IntStream seeds() {
-        return IntStream.rangeClosed(1, Integer.getInteger("seeds", 6));
+        return IntStream.rangeClosed(1, Integer.getInteger("seeds", Tier.count(1, 6)));
     }
 
     @ParameterizedTest(name = "seed {0}")

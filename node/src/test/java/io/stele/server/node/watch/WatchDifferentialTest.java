@@ -3,6 +3,7 @@ package io.stele.server.node.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.stele.harness.Tier;
 import io.stele.machine.kv.ChangeListener;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Reply.Pair;
@@ -28,7 +29,7 @@ class WatchDifferentialTest {
     private static final int STEPS = 1500;
 
     /** {@code -Dstele.watch.seeds=1000} runs more. */
-    private static final int SEEDS = Integer.getInteger("stele.watch.seeds", 12);
+    private static final int SEEDS = Integer.getInteger("stele.watch.seeds", Tier.count(3, 12));
 
     private record WatchRequest(
             long connectionId,

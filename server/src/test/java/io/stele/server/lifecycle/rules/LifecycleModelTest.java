@@ -3,6 +3,7 @@ package io.stele.server.lifecycle.rules;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.server.lifecycle.rules.Event.Violation;
 import io.stele.server.lifecycle.rules.ModelCheck.Start;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the rules of {@code stele cluster} in a model of a release. {@link Steps} names what must never happen. */
 class LifecycleModelTest {
     @Test
+    @Tag("slow")
     void shouldHoldInEveryOrderForThreeServingPodsAndThreeDisturbances() {
         exhaust(Start.SERVING, 3, 100_000);
     }
@@ -33,11 +35,12 @@ class LifecycleModelTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void shouldHoldInLongSequencesFromSeeds(int podCount) {
-        walk(podCount, null, Integer.getInteger("stele.lifecycle.seeds", 1_000));
+        walk(podCount, null, Integer.getInteger("stele.lifecycle.seeds", Tier.count(100, 1_000)));
     }
 
     @ParameterizedTest
     @EnumSource(OldFault.class)
+    @Tag("slow")
     void shouldFindTheFaultsOfEarlierReleases(OldFault fault) {
         Executable search = fault == OldFault.SHRINK_RACES_INVITATIONS
                 ? () -> new ModelCheck(3, fault).exhaust(Start.INSTALLING, 2) // too rare for a random order

@@ -14,9 +14,11 @@ import io.stele.client.SteleClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client's gRPC transport shares a class path with jetcd's older gRPC and Netty, and with the gateway's jar. */
+@Tag("slow")
 final class BesideJetcdTest {
     @Test
     void shouldUseBothClientsInOneProcess() throws Exception {
