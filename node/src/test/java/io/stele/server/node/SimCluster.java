@@ -92,6 +92,9 @@ public final class SimCluster implements AutoCloseable {
         /** Runs within the apply that deletes a key. */
         Runnable duringRemoval = () -> {};
 
+        /** Runs within a read that looks up a key. */
+        public Runnable duringLookup = () -> {};
+
         /** The peer addresses that this member has configured. */
         public final Map<Long, PeerAddress> addresses = new HashMap<>();
 
@@ -129,7 +132,7 @@ public final class SimCluster implements AutoCloseable {
             node = host.start(nextContext(), new Wiring() {
                 @Override
                 public KeyIndex index(KeyIndex index) {
-                    return new SlowIndex(index, () -> nowNs += lookupNs, Member.this::onRemoval);
+                    return new SlowIndex(index, Member.this::onLookup, Member.this::onRemoval);
                 }
 
                 @Override
@@ -196,6 +199,11 @@ public final class SimCluster implements AutoCloseable {
         /** Stalls the sync agent for this long. */
         public void pauseFsync(long ns) {
             nextFsyncNs = nowNs + ns;
+        }
+
+        private void onLookup() {
+            nowNs += lookupNs;
+            duringLookup.run();
         }
 
         private void onRemoval() {
@@ -364,7 +372,7 @@ public final class SimCluster implements AutoCloseable {
     public long nowNs;
 
     /** Alters peer frames before they are sent. */
-    Consumer<UnsafeBuffer> garbler = frame -> {};
+    public Consumer<UnsafeBuffer> garbler = frame -> {};
 
     /** Called from inside Raft, from a member's next start. */
     RaftTrace trace = RaftTrace.NONE;

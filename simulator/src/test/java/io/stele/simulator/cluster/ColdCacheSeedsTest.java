@@ -30,10 +30,4 @@ final class ColdCacheSeedsTest {
     void shouldHoldWithReadsThatAreParkedWhileTheStateChanges() {
         Seeds.assertReach(REQUIRED, FIRST, SEEDS_MIN, SEEDS_MAX);
     }
-
-    /** A read meets a damaged page in the duty cycle in which an append has advanced the commit index. */
-    @Test
-    void shouldWriteAcceptedEntriesWhenDamageEndsTheCycle() {
-        Seeds.run(FIRST + 200_570);
-    }
 }

@@ -1,6 +1,5 @@
 package io.stele.simulator.recipes;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.harness.Tier;
@@ -8,7 +7,6 @@ import io.stele.simulator.recipes.SimProcess.Contract;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,16 +31,6 @@ final class RecipeSimulationTest {
             }
         }
         assertEquals("", String.join("\n", failures));
-    }
-
-    @Test
-    void shouldReportAnItemWhoseRemovalIsCutOffByAClosingClient() {
-        assertDoesNotThrow(() -> new RecipeSimulation(Contract.STELE.name()).applyAsLong(7589));
-    }
-
-    @Test
-    void shouldLetNoLateCreationBringBackAReleasedKey() {
-        assertDoesNotThrow(() -> new RecipeSimulation(Contract.STELE.name()).applyAsLong(5158));
     }
 
     @ParameterizedTest

@@ -8,26 +8,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.file.StoredFile;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.checkpoint.Checkpoint;
 import io.stele.storage.page.cursor.Cursor;
-import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Values that wait for the writer thread are read, frozen and made durable like those in the file. */
 final class WriterThreadTest {
@@ -155,19 +158,18 @@ final class WriterThreadTest {
     /** On a real file, because the simulated disk cannot map the range that a bulk load syncs. */
     @Test
     @Timeout(120)
+    @SuppressWarnings("try") // the load works on its own threads
     void shouldSyncALongLoadInTheBackground(@TempDir Path directory) throws Exception {
-        Field syncedEnd = BulkLoad.class.getDeclaredField("syncedEnd");
+        AtomicLong syncedEnd = new AtomicLong();
         Random random = new Random(1);
         try (DiskFileStore files = DiskFileStore.open(directory);
-                PageStore loaded = open(files)) {
+                PageStore loaded = open(notingSyncs(FileStore.class, files, syncedEnd))) {
             store = loaded;
             try (BulkLoad writer = new BulkLoad(store)) {
                 for (int key = 0; key < 2000; key++) {
                     put(key, 20_000, random);
                 }
-                while ((long) ReflectionSupport.tryToReadFieldValue(syncedEnd, writer)
-                                .get()
-                        < 32 << 20) {
+                while (syncedEnd.get() < 32 << 20) {
                     Thread.sleep(5);
                 }
             }
@@ -177,6 +179,19 @@ final class WriterThreadTest {
                 PageStore reopened = open(files)) {
             assertHolds(model, reopened.tree(1).cursor());
         }
+    }
+
+    /** Passes on all calls, and notes how far the file has been synced through its mapped regions. */
+    private static <T> T notingSyncs(Class<T> type, Object target, AtomicLong syncedEnd) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            Object result = method.invoke(target, arguments);
+            if (target instanceof MappedRegion region && method.getName().equals("sync")) {
+                syncedEnd.accumulateAndGet(region.position() + (int) arguments[0] + (int) arguments[1], Math::max);
+            }
+            boolean isPart = result instanceof StoredFile || result instanceof MappedRegion;
+            return isPart ? notingSyncs(method.getReturnType(), result, syncedEnd) : result;
+        };
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private PageStore open() {

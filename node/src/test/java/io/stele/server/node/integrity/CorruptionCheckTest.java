@@ -8,16 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.machine.StateCheck;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
-import io.stele.server.node.Fields;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.transport.codec.MemberOperation;
-import java.util.HashSet;
+import io.stele.transport.peer.codec.DigestReplyDecoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,18 +40,26 @@ final class CorruptionCheckTest {
     void shouldCompareStatesAsLongAsEntriesAreApplied() {
         Member leader = cluster.leader();
         cluster.rounds(1000);
-        Object check = Fields.read(leader.node.nodeAgent(), "corruptionCheck");
-        Set<Object> agreed = new HashSet<>();
+        List<Long> compared = new ArrayList<>();
+        cluster.garbler = frame -> {
+            MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(frame, 0);
+            if (header.templateId() == DigestReplyDecoder.TEMPLATE_ID) {
+                compared.add(new DigestReplyDecoder()
+                        .wrapAndApplyHeader(frame, 0, header)
+                        .logIndex());
+            }
+        };
         for (int i = 0; i < 50; i++) {
             assertEquals("ok", leader.putNow("a", "" + i));
             cluster.rounds(10);
-            agreed.add(Fields.read(check, "agreedIndex"));
         }
-        assertTrue(agreed.size() > 10, "agreed at " + agreed);
+        assertTrue(Set.copyOf(compared).size() > 10, "compared at " + compared);
+
         cluster.rounds(1000);
-        Object atRest = Fields.read(check, "beganNs");
+        assertTrue(compared.contains(leader.machine().appliedIndex()), "compared at " + compared);
+        compared.clear();
         cluster.rounds(1000);
-        assertEquals(atRest, Fields.read(check, "beganNs"), "an idle cluster has nothing to compare");
+        assertEquals(List.of(), compared, "an idle cluster has nothing to compare");
     }
 
     @Test
@@ -107,6 +117,27 @@ final class CorruptionCheckTest {
         assertConsistent(odd, leader);
         odd.killAndStart();
         assertFalse(odd.node.isFenced());
+    }
+
+    @Test
+    void shouldWriteAcceptedEntriesWhenDamageEndsTheCycle() {
+        cluster.expectsFences = true;
+        Member leader = filled();
+        Member follower = cluster.follower();
+        follower.duringLookup = () -> {
+            if (follower.node.raft().lastIndex() > follower.node.log().lastIndex()) {
+                throw new StorageException(StorageException.Kind.CORRUPT, "a damaged page");
+            }
+        };
+
+        for (int i = 1; !follower.node.isFenced(); i++) {
+            assertTrue(i < 100, "no read ran between an append and its write to the WAL");
+            leader.put(i, "k", "2");
+            follower.get(i, "k", true);
+            cluster.round();
+        }
+
+        assertEquals(follower.node.raft().lastIndex(), follower.node.log().lastIndex());
     }
 
     /** Afterwards all members' states differ. */

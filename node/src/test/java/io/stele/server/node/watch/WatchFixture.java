@@ -13,10 +13,13 @@ import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestCodec;
 import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.TreeIds;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.page.cursor.Cursor;
 import io.stele.transport.client.SharedBytes;
 import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.WatchFlagsDecoder;
@@ -176,6 +179,16 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
             if (++rounds > 1_000_000) {
                 throw new AssertionError("catch-up does not end");
             }
+        }
+    }
+
+    /** Empties the tree of revisions without the machine's knowledge, so that any further read of it fails. */
+    void eraseHistory() {
+        BTree revisions = store.tree(TreeIds.REVISIONS);
+        Cursor cursor = revisions.cursor();
+        while (cursor.last()) {
+            byte[] key = cursor.key().toByteArray();
+            revisions.remove(new UnsafeBuffer(key), 0, key.length);
         }
     }
 

@@ -1,17 +1,17 @@
 package io.stele.server.node.watch;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.machine.MachineRestore;
 import io.stele.machine.StateBootstrap;
 import io.stele.machine.model.Request;
-import io.stele.server.node.Fields;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -366,7 +366,6 @@ class WatchHubTest {
         assertEquals(0, fixture.received(1).eventCount);
         assertEquals(200, fixture.received(2).eventCount);
         assertEquals(1, fixture.hub.sessionsBehind());
-        assertEquals(0, slicesRead(), "no history is read for the stalled watcher");
         fixture.progress(1);
         assertEquals(1, fixture.received(1).progressRevision);
         fixture.connection(1).hasCapacity = true;
@@ -428,16 +427,37 @@ class WatchHubTest {
     }
 
     @Test
+    void shouldReadNoHistoryForAStalledWatcher() {
+        limits(new WatchLimits().logBytes(4096).logRevisionsMax(16));
+        fixture.create(1, 7, "k", "l", 0);
+        fixture.connection(1).hasCapacity = false;
+        for (int i = 0; i < 200; i++) {
+            fixture.putAndDeliver("k" + i, "v");
+        }
+        fixture.eraseHistory();
+
+        assertDoesNotThrow(fixture::catchUp);
+
+        fixture.connection(1).hasCapacity = true;
+        assertThrows(RuntimeException.class, fixture::catchUp, "the watcher does need the history");
+    }
+
+    @Test
     void shouldReadHistoryOnceForAllConnectionsThatNeedIt() {
+        limits(new WatchLimits().logBytes(4096).logRevisionsMax(16));
         puts(500);
-        for (int connection = 1; connection <= 20; connection++) {
+        fixture.create(1, 7, "k", "l", 2);
+        fixture.catchUp();
+        fixture.eraseHistory();
+
+        for (int connection = 2; connection <= 20; connection++) {
             fixture.create(connection, 7, "k", "l", 2);
         }
         fixture.catchUp();
+
         for (int connection = 1; connection <= 20; connection++) {
             assertEquals(500, revisions(connection, 7).size());
         }
-        assertTrue(slicesRead() <= 2, "read " + slicesRead());
     }
 
     @Test
@@ -528,13 +548,5 @@ class WatchHubTest {
         assertEquals(2, fixture.hub.watchCount());
         fixture.create(2, 3, "k".repeat(2000), "", 0);
         assertEquals(2, fixture.received(2).errors.size(), "keys take up memory, too");
-    }
-
-    /** Each read of the history takes an unused slice, as long as there is one. */
-    private long slicesRead() {
-        HistorySlice[] slices = (HistorySlice[]) Fields.read(fixture.hub, "slices", "slices");
-        long used = Arrays.stream(slices).filter(slice -> slice.lastUse > 0).count();
-        assertTrue(used < slices.length, "every slice has been used");
-        return used;
     }
 }
