@@ -72,10 +72,11 @@ abstract class ClientLinkContract {
         }
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // no result depends on the yield
     void pollUntil(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             link().poll(recorder, 10);
-            Thread.onSpinWait();
+            Thread.yield(); // the network threads may need this core
         }
     }
 

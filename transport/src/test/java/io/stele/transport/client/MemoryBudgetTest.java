@@ -15,6 +15,8 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MemoryBudgetTest {
     private static final long MIB = 1024 * 1024;
@@ -87,16 +89,16 @@ final class MemoryBudgetTest {
         }
     }
 
-    @Test
-    void shouldHoldTheLongestRevisionBesideFullShares() {
-        for (long mib : new long[] {204, 563, 1382, 2048}) {
-            MemoryBudget budget = new MemoryBudget(mib * MIB);
-            for (Use use : Use.values()) {
-                budget.account(use).add(budget.shareBytes());
-            }
-            budget.account(Use.WATCH_REVISIONS).add(budget.revisionBytesMax());
-            assertFalse(budget.account(Use.WATCH_REVISIONS).isOverdrawn());
-            assertEquals((mib < 448 ? 48 : 192) * MIB, budget.revisionBytesMax());
+    /** The sizes are those that the manual promises. */
+    @ParameterizedTest
+    @CsvSource({"204, 48", "563, 192", "1382, 192", "2048, 192"})
+    void shouldHoldTheLongestRevisionBesideFullShares(long mib, long revisionMib) {
+        MemoryBudget budget = new MemoryBudget(mib * MIB);
+        for (Use use : Use.values()) {
+            budget.account(use).add(budget.shareBytes());
         }
+        budget.account(Use.WATCH_REVISIONS).add(budget.revisionBytesMax());
+        assertFalse(budget.account(Use.WATCH_REVISIONS).isOverdrawn());
+        assertEquals(revisionMib * MIB, budget.revisionBytesMax());
     }
 }
