@@ -9,6 +9,7 @@ import io.stele.machine.kv.SlicedRead;
 import io.stele.machine.model.Reply;
 import io.stele.machine.model.Request;
 import io.stele.machine.model.RequestGenerator;
+import io.stele.machine.record.MemberRecord;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.io.PageCachePolicy;
 import java.util.List;
@@ -86,6 +87,19 @@ final class ColdStoreTest {
         assertEquals(1, await(fetch -> cold.fetch(get, fetch)));
         assertEquals(warm.ask(get), cold.ask(get));
         assertNoBlockingRead("the second get");
+    }
+
+    @Test
+    void shouldListTheMembersWithoutTheDisk() {
+        MemberRecord kept = new MemberRecord(1, "a", List.of("http://a:2380"), List.of());
+        cold.machine().members().begin(List.of(kept, new MemberRecord(2, "b", List.of("http://b:2380"), List.of())));
+        cold.machine().members().keepOnly(1);
+        evictAll();
+
+        assertEquals(List.of(kept), cold.machine().members().members());
+        assertEquals(kept, cold.machine().members().member(1));
+        assertTrue(cold.machine().members().wasRemoved(2));
+        assertNoBlockingRead("the member list");
     }
 
     @Test

@@ -14,8 +14,12 @@ import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -44,6 +48,11 @@ public final class MemberTable {
     private final Slice slice = new Slice();
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[KEY_LENGTH]);
     private final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
+
+    /** A copy of the tree's records. The node's timers read them, and must not wait for a page that was evicted. */
+    private final Map<Long, MemberRecord> records = new TreeMap<>(Long::compareUnsigned);
+
+    private final LongHashSet removedIds = new LongHashSet();
     private Membership membership = Membership.EMPTY;
     private List<MemberRecord> autoPromoted = List.of();
     private long changeCount;
@@ -57,6 +66,11 @@ public final class MemberTable {
         if (tree.get(key, 0, 1, slice)) {
             membership = Membership.decode(slice.buffer(), slice.offset(), slice.length());
         }
+        forEach(
+                MEMBER,
+                (found, memberId) ->
+                        records.put(memberId, MemberRecord.decode(found.buffer(), found.offset(), found.length())));
+        forEach(REMOVED, (none, memberId) -> removedIds.add(memberId));
         refresh();
     }
 
@@ -198,17 +212,7 @@ public final class MemberTable {
             List<String> urls = member.peerUrls().stream().sorted().toList();
             digest(Long.BYTES + value.putStringWithoutLengthUtf8(Long.BYTES, String.join(",", urls)));
         }
-        Cursor cursor = tree.cursor();
-        boolean on = cursor.seek(key(REMOVED, 0), 0, KEY_LENGTH);
-        while (on && cursor.key().buffer().getByte(cursor.key().offset()) == REMOVED) {
-            value.putBytes(
-                    0,
-                    cursor.key().buffer(),
-                    cursor.key().offset(),
-                    cursor.key().length());
-            digest(cursor.key().length());
-            on = cursor.next();
-        }
+        removedIds.forEachLong(memberId -> digest(REMOVED, memberId));
     }
 
     private void digest(byte kind, long memberId) {
@@ -246,9 +250,12 @@ public final class MemberTable {
     private void put(MemberRecord member) {
         int length = member.encode(value, 0);
         tree.put(key(MEMBER, member.memberId()), 0, KEY_LENGTH, value, 0, length, false);
+        records.put(member.memberId(), MemberRecord.decode(value, 0, length));
     }
 
     private void remove(long memberId) {
+        records.remove(memberId);
+        removedIds.add(memberId);
         stopQueue.removeIf(entry -> entry.memberId() == memberId);
         tree.remove(key(MEMBER, memberId), 0, KEY_LENGTH);
         tree.put(key(REMOVED, memberId), 0, KEY_LENGTH, value, 0, 0, false);
@@ -256,26 +263,27 @@ public final class MemberTable {
 
     /** The member with this ID, or null. */
     public MemberRecord member(long memberId) {
-        return tree.get(key(MEMBER, memberId), 0, KEY_LENGTH, slice)
-                ? MemberRecord.decode(slice.buffer(), slice.offset(), slice.length())
-                : null;
+        return records.get(memberId);
     }
 
     public boolean wasRemoved(long memberId) {
-        return tree.get(key(REMOVED, memberId), 0, KEY_LENGTH, slice);
+        return removedIds.contains(memberId);
     }
 
     /** All members, ascending by id. */
     public List<MemberRecord> members() {
-        List<MemberRecord> members = new ArrayList<>();
+        return new ArrayList<>(records.values());
+    }
+
+    /** Visits the value and the member ID of the tree's entries of one kind. */
+    private void forEach(byte kind, ObjLongConsumer<Slice> visitor) {
         Cursor cursor = tree.cursor();
-        boolean on = cursor.seek(key(MEMBER, 0), 0, KEY_LENGTH);
-        while (on && cursor.key().buffer().getByte(cursor.key().offset()) == MEMBER) {
-            Slice found = cursor.value();
-            members.add(MemberRecord.decode(found.buffer(), found.offset(), found.length()));
+        boolean on = cursor.seek(key(kind, 0), 0, KEY_LENGTH);
+        while (on && cursor.key().buffer().getByte(cursor.key().offset()) == kind) {
+            long memberId = cursor.key().buffer().getLong(cursor.key().offset() + 1, BIG_ENDIAN);
+            visitor.accept(cursor.value(), memberId);
             on = cursor.next();
         }
-        return members;
     }
 
     private UnsafeBuffer key(byte kind, long memberId) {
