@@ -52,7 +52,7 @@ function markLine(line, other, print) {
   ];
 }
 
-/** `pathAt` names the fields around a line of the newer value. */
+/** `pathAt` names the fields around the first line of a changed block. */
 function renderBlocks(blocks, renderLine, pathAt) {
   const gap = text => element('div', {className: 'gap'}, `⋯ ${text}`);
   const rows = [];
@@ -68,8 +68,8 @@ function renderBlocks(blocks, renderLine, pathAt) {
     const [tag, kind] = added ? ['ins', 'more added'] : removed ? ['del', 'more removed'] : ['div', 'unchanged'];
     for (let i = 0; i < lines.length; i++) {
       if (i === head && hidden > 1) {
-        const path = tail > 0 ? pathAt(newLine + i + hidden).join(' › ') : '';
-        rows.push(gap(`${count(hidden)} ${kind} lines${path && `, then in ${path}`}`));
+        const path = tail > 0 ? pathAt(blocks[b + 1], oldLine + lines.length, newLine + lines.length).join(' › ') : '';
+        rows.push(gap(`${count(hidden)} ${kind} lines${path && `, then a change in ${path}`}`));
         i += hidden - 1;
       } else {
         rows.push(element(tag, {}, renderLine(lines[i], others[i], (removed ? oldLine : newLine) + i)));
@@ -91,7 +91,8 @@ export function renderDiff(before, after, format) {
   if (a.source === b.source) return note('Only white space has changed. The Text view shows it.');
   const [oldLines, newLines] = [a, b].map(({source}) => isHex ? hexRows(source) : source.split('\n'));
   const {blocks, isCoarse} = compareLines(oldLines, newLines);
-  const pathAt = index => format === 'protobuf' ? pathOf(newLines, index) : [];
+  const pathAt = ({removed}, oldLine, newLine) =>
+    format !== 'protobuf' ? [] : removed ? pathOf(oldLines, oldLine) : pathOf(newLines, newLine);
   const renderLine = (line, other, index) =>
     isHex ? `${hexOffset(index * HEX_ROW_BYTES)}  ${hexRow(line)}` : markLine(line, other, a.print);
   return [
