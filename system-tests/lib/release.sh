@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # variables come from stele.sh and go to the scripts
 # Provides a build of the release that the script's arguments name. Sets version, feature_level, release (the built
 # checkout), ctl_module (the module that holds its stelectl) and sources. $work is kept after a failure.
-# $libraries names further modules to build, from 0.3.0 on.
+# $libraries names further modules to build, from 0.3.0 on. $RELEASE_BUILDS names a directory in which the builds
+# are kept for later runs.
 
 sources=$home/system-tests/src/test/java/io/stele/systemtests/release
 if [[ -n ${JAVA_HOME:-} ]]; then PATH=$JAVA_HOME/bin:$PATH; fi
@@ -49,11 +50,22 @@ fi
 
 keep_failed_work=true
 
-if [[ -z $release ]]; then
-    release=$work/release
+build_release() (
+    exec 7>"$release.lock"
+    flock 7
+    if [[ -e $release/built ]]; then return; fi
     echo "building release $version from git history"
+    rm -rf "$release"
     mkdir "$release"
     git -C "$home" archive "$release_commit" | tar -x -C "$release"
-    (cd "$release" && MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -q -pl "$modules" -am \
-        -Dcompiler.analysis=-Xlint:none -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package)
+    cd "$release"
+    MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -q -pl "$modules" -am \
+        -Dcompiler.analysis=-Xlint:none -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package
+    touch built
+)
+
+if [[ -z $release ]]; then
+    release=${RELEASE_BUILDS:-$work}/release-$version${libraries:+-libraries}
+    mkdir -p "${release%/*}"
+    build_release
 fi
