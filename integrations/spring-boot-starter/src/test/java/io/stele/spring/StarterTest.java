@@ -49,7 +49,6 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.integration.support.locks.LockRegistry;
 
-@Tag("slow")
 @Timeout(120)
 @ExtendWith(SteleExtension.class)
 final class StarterTest {
@@ -123,6 +122,7 @@ final class StarterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStartWithoutTheClusterOnlyIfAsked(EmbeddedStele stele, SteleClient client) throws Exception {
         client.blocking().put("late/shop.maxItems", "9");
         stele.stop(0);
@@ -181,6 +181,7 @@ final class StarterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldUseAnSslBundleAndVerifyTheHostName(@TempDir Path directory) {
         CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
         CertificateFiles server = ca.issue("server", "127.0.0.1");
@@ -236,6 +237,7 @@ final class StarterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportALostLockAndReturnInTimeInAnOutage(EmbeddedStele stele) throws Exception {
         try (var context = run(stele, "stele.lock.ttl=2", "stele.request-timeout=10m")) {
             SteleClient client = context.getBean(SteleClient.class);

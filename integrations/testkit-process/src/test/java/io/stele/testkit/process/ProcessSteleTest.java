@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 @Timeout(300)
 final class ProcessSteleTest {
     /** A test JVM that never closes its cluster. */
@@ -35,6 +34,7 @@ final class ProcessSteleTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeBothProtocolsThroughALeaderKill() throws Exception {
         try (ProcessStele stele = ProcessStele.start(3);
                 SteleClient client = stele.connect()) {
@@ -57,6 +57,17 @@ final class ProcessSteleTest {
     }
 
     @Test
+    void shouldServeFromTheBundledServer() {
+        try (ProcessStele stele = ProcessStele.start();
+                SteleClient client = stele.connect()) {
+            client.blocking().put("a", "1");
+
+            assertEquals(Optional.of("1"), client.blocking().value("a"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void shouldReportWhyAMemberDidNotStart() {
         String message = assertThrows(IllegalStateException.class, () -> ProcessStele.start(1, "--no-such-flag"))
                 .getMessage();
@@ -64,6 +75,7 @@ final class ProcessSteleTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCleanUpAfterAKilledJvm(@TempDir Path temporary) throws Exception {
         Process victim = Program.java(Victim.class.getName(), "-Djava.io.tmpdir=" + temporary)
                 .builder(List.of())
