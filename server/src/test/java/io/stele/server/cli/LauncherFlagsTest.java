@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,8 +161,8 @@ final class LauncherFlagsTest {
 
     private String run(int exitCode, List<String> command) throws Exception {
         Path output = root.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(root.toFile())
+        ProcessBuilder builder = new Program(command, Map.of(), root)
+                .builder(List.of())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().clear();
