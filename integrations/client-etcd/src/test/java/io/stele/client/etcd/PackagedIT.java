@@ -21,10 +21,12 @@ import java.util.zip.ZipFile;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the manual's example in a JVM that has only the jars that an application gets. */
+@EnabledIfSystemProperty(named = "etcd.jar", matches = ".+")
 @ExtendWith(SteleExtension.class)
 final class PackagedIT {
     private static final Pattern EXAMPLE = Pattern.compile("```java\n([^`]*)```\n\n```text\n([^`]*)```");
