@@ -1,9 +1,9 @@
 /**
  * The {@code stelectl} command: etcdctl's grammar and output formats, on the Java client.
  *
- * <p>stelectl uses neither picocli nor a JSON library. It must match etcdctl's grammar and error texts, which come from
- * Go's cobra and pflag, and the field order and escapes of Go's JSON encoder. Loading picocli also takes longer than a
- * whole command. Only {@code stelectl shell} loads JLine.
+ * <p>stelectl parses its arguments and writes its JSON without a library. It must match etcdctl's grammar and error
+ * texts, which come from Go's cobra and pflag, and the field order and escapes of Go's JSON encoder. Loading picocli
+ * also takes longer than a whole command. Only {@code stelectl shell} loads JLine, and only {@code stelectl top} Gson.
  *
  * <p>Start-up is kept short by a class data sharing archive, by turning off Netty's JFR events and pooled allocator, by
  * avoiding invokedynamic (string concatenation, record {@code equals}), and by using the JDK's selector.
