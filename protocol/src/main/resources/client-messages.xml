@@ -879,7 +879,7 @@
     </sbe:message>
     <sbe:message name="MoveLeaderReply" id="132" semanticType="REPLY" description="The other member leads now">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
-        <field name="revision" id="2" type="int64" description="0"/>
+        <field name="revision" id="2" type="int64" description="Newest revision; 0 up to release 0.6.0"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>

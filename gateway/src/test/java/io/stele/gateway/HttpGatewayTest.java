@@ -33,7 +33,7 @@ class HttpGatewayTest {
         assertTrue(
                 put.body()
                         .matches("\\{\"header\":\\{\"cluster_id\":\"\\d+\",\"member_id\":\"\\d+\","
-                                + "\"revision\":\"\\d+\",\"raft_term\":\"\\d+\"}}"),
+                                + "\"revision\":\"\\d+\",\"raft_term\":\"\\d+\",\"leader_id\":\"\\d+\"}}"),
                 put.body());
         HttpResponse<String> range = node.post("/v3/kv/range", "{\"key\":\"Zm9v\",\"unknown\":7}");
         assertTrue(range.body().contains("\"key\":\"Zm9v\""), range.body());

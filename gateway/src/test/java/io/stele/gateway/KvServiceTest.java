@@ -132,7 +132,11 @@ class KvServiceTest {
         for (RangeRequest range : ranges) {
             RangeResponse.Builder alone = kv.range(range).toBuilder();
             expected.setHeader(alone.getHeader());
-            alone.getHeaderBuilder().clearClusterId().clearMemberId().clearRaftTerm();
+            alone.getHeaderBuilder()
+                    .clearClusterId()
+                    .clearMemberId()
+                    .clearRaftTerm()
+                    .clearLeaderId();
             expected.addResponsesBuilder().setResponseRange(alone);
         }
         assertTrue(response.getSerializedSize() > 20 << 20 && expected.build().equals(response));

@@ -14,7 +14,6 @@ import io.stele.gateway.etcdserverpb.AuthEnableRequest;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthStatusRequest;
 import io.stele.gateway.etcdserverpb.AuthenticateRequest;
-import io.stele.gateway.etcdserverpb.DefragmentRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.LeaseLeasesRequest;
@@ -86,10 +85,8 @@ class ServicesTest {
     }
 
     @Test
-    void shouldAnswerMaintenanceWithoutAHeader() {
+    void shouldNotMoveLeadershipToAnUnknownMember() {
         MaintenanceGrpc.MaintenanceBlockingStub maintenance = node.maintenance();
-        assertFalse(
-                maintenance.defragment(DefragmentRequest.getDefaultInstance()).hasHeader());
         assertRefused(
                 "FAILED_PRECONDITION: etcdserver: bad leader transferee",
                 () -> maintenance.moveLeader(

@@ -2,14 +2,18 @@ package io.stele.gateway.node;
 
 import io.stele.gateway.etcdserverpb.AlarmMember;
 import io.stele.gateway.etcdserverpb.AlarmResponse;
+import io.stele.gateway.etcdserverpb.DefragmentResponse;
 import io.stele.gateway.etcdserverpb.DowngradeResponse;
 import io.stele.gateway.etcdserverpb.HashKVResponse;
 import io.stele.gateway.etcdserverpb.HashResponse;
+import io.stele.gateway.etcdserverpb.MoveLeaderResponse;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AlarmItemDecoder;
 import io.stele.transport.codec.AlarmReplyDecoder;
+import io.stele.transport.codec.DefragmentReplyDecoder;
 import io.stele.transport.codec.DowngradeReplyDecoder;
 import io.stele.transport.codec.HashKvReplyDecoder;
+import io.stele.transport.codec.MoveLeaderReplyDecoder;
 
 /** Translates the node's replies to maintenance requests into etcd's responses. */
 public final class MaintenanceReader {
@@ -52,6 +56,22 @@ public final class MaintenanceReader {
     private static HashKvReplyDecoder hashReply(MessageSequence reply) {
         ReplyReader.expect(reply, HashKvReplyDecoder.TEMPLATE_ID);
         return new HashKvReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+    }
+
+    public static DefragmentResponse defragment(ReplyReader reader, MessageSequence reply) {
+        ReplyReader.expect(reply, DefragmentReplyDecoder.TEMPLATE_ID);
+        DefragmentReplyDecoder decoder = reply.decode(new DefragmentReplyDecoder());
+        return DefragmentResponse.newBuilder()
+                .setHeader(reader.header(decoder.revision(), decoder.raftTerm()))
+                .build();
+    }
+
+    public static MoveLeaderResponse moveLeader(ReplyReader reader, MessageSequence reply) {
+        ReplyReader.expect(reply, MoveLeaderReplyDecoder.TEMPLATE_ID);
+        MoveLeaderReplyDecoder decoder = reply.decode(new MoveLeaderReplyDecoder());
+        return MoveLeaderResponse.newBuilder()
+                .setHeader(reader.header(decoder.revision(), decoder.raftTerm()))
+                .build();
     }
 
     public static DowngradeResponse downgrade(ReplyReader reader, MessageSequence reply) {

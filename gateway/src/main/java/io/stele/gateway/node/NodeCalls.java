@@ -38,7 +38,7 @@ public final class NodeCalls {
         this.limits = limits;
         waiting = context.link().memory().account(MemoryBudget.Use.WAITING_REQUESTS);
         connection = new NodeConnection(context.link(), eventLoop, waiting, limits);
-        reader = new ReplyReader(context.clusterId(), context.memberId());
+        reader = new ReplyReader(context.clusterId(), context.memberId(), context.link()::leaderId);
     }
 
     /** A connection for one watch stream, which receives its events and can be paused. The caller closes it. */

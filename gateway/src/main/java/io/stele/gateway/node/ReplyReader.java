@@ -21,6 +21,7 @@ import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.TxnReplyDecoder;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Translates the node's replies into etcd's responses. Each method expects the sequence at the reply's message and
@@ -28,21 +29,33 @@ import java.util.List;
  */
 public final class ReplyReader extends ReplyDecoder<ResponseOp, KeyValue> {
 
-    private final long clusterId;
-    private final long memberId;
+    private final LongSupplier leaderId;
+    private ResponseHeader member;
 
+    /** For replies from a member whose leader is not known. */
     public ReplyReader(long clusterId, long memberId) {
-        this.clusterId = clusterId;
-        this.memberId = memberId;
+        this(clusterId, memberId, () -> 0);
+    }
+
+    ReplyReader(long clusterId, long memberId, LongSupplier leaderId) {
+        this.leaderId = leaderId;
+        member = ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setMemberId(memberId)
+                .build();
+    }
+
+    /** The part of a header that no reply carries: the IDs of the cluster, the member and its current leader. */
+    public ResponseHeader member() {
+        long current = leaderId.getAsLong();
+        if (member.getLeaderId() != current) {
+            member = member.toBuilder().setLeaderId(current).build();
+        }
+        return member;
     }
 
     public ResponseHeader header(long revision, long raftTerm) {
-        return ResponseHeader.newBuilder()
-                .setClusterId(clusterId)
-                .setMemberId(memberId)
-                .setRevision(revision)
-                .setRaftTerm(raftTerm)
-                .build();
+        return member().toBuilder().setRevision(revision).setRaftTerm(raftTerm).build();
     }
 
     /** Inside a transaction, etcd's headers carry only the revision. */
@@ -55,7 +68,7 @@ public final class ReplyReader extends ReplyDecoder<ResponseOp, KeyValue> {
     /** Encoded directly, because this is the most frequent response. */
     public WireMessage put(MessageSequence reply) {
         expect(reply, PutReplyDecoder.TEMPLATE_ID);
-        return PutWriter.write(clusterId, memberId, reply);
+        return PutWriter.write(member(), reply);
     }
 
     public DeleteRangeResponse deleteRange(MessageSequence reply) {
@@ -70,13 +83,13 @@ public final class ReplyReader extends ReplyDecoder<ResponseOp, KeyValue> {
     /** One frame of a range, encoded directly. */
     public WireMessage encodedRange(MessageSequence reply) {
         expect(reply, RangeReplyDecoder.TEMPLATE_ID);
-        return RangeWriter.write(clusterId, memberId, reply);
+        return RangeWriter.write(member(), reply);
     }
 
     /** A guarded update, which Kubernetes sends most, is encoded directly. */
     public WireMessage encodedTxn(MessageSequence reply) {
         expect(reply, TxnReplyDecoder.TEMPLATE_ID);
-        WireMessage update = PutWriter.writeTxn(clusterId, memberId, reply);
+        WireMessage update = PutWriter.writeTxn(member(), reply);
         return update == null ? WireMessage.of(txn(reply)) : update;
     }
 

@@ -79,7 +79,7 @@ public final class MaintenanceService {
     /** Returns at once, because space is reclaimed in the background. As in etcd, the response has no header. */
     private void defragment(DefragmentRequest request, ResponseSink<DefragmentResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().defragment(), sink, (reader, reply) -> DefragmentResponse.getDefaultInstance());
+        node.ask(node.writer().defragment(), sink, MaintenanceReader::defragment);
     }
 
     /** Hashes all retained versions at the current revision. The result does not depend on the page layout. */
@@ -99,10 +99,7 @@ public final class MaintenanceService {
 
     private void moveLeader(MoveLeaderRequest request, ResponseSink<MoveLeaderResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(
-                node.writer().moveLeader(request.getTargetID()),
-                sink,
-                (reader, reply) -> MoveLeaderResponse.getDefaultInstance());
+        node.ask(node.writer().moveLeader(request.getTargetID()), sink, MaintenanceReader::moveLeader);
     }
 
     /** The node refuses to validate or enable a downgrade. Cancel clears one that an earlier release recorded. */

@@ -61,7 +61,7 @@ final class UnaryCall implements ReplyHandler {
     @Override
     public void onPart(MessageSequence part) {
         if (response == null) {
-            response = new LongResponse(reply.lengths(), node.reader().header(0, 0));
+            response = new LongResponse(reply.lengths(), node.reader().member());
             if (!sink.begin(response.length())) {
                 node.limits().onReached(Limit.GRPC_MESSAGE);
                 sink.abort(TOO_LONG);

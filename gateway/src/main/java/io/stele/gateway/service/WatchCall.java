@@ -92,7 +92,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         this.node = node;
         this.sink = sink;
         requireLeader = "true".equals(sink.metadata(LeaderGate.REQUIRE_LEADER));
-        writer = new WatchWriter(node.reader().header(0, 0), sink.isJson());
+        writer = new WatchWriter(node.reader()::member, sink.isJson());
         dedicated = node.openDedicatedConnection(this);
         flow = new WatchFlow(node, sink, dedicated);
         sink.onReady(() -> {

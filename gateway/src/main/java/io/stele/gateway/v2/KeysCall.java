@@ -113,7 +113,7 @@ final class KeysCall implements HttpSite.Opened {
 
     private void fail(KeysException failure) {
         stats.onDone(request.action(), false);
-        sink.fail(failure, Long.toHexString(node.reader().header(0, 0).getClusterId()));
+        sink.fail(failure, Long.toHexString(node.reader().member().getClusterId()));
     }
 
     /** Sends the response, after fetching the member's status for its headers. */

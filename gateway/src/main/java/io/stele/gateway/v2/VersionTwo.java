@@ -112,7 +112,7 @@ public final class VersionTwo implements HttpSite {
     }
 
     private String clusterId() {
-        return Long.toHexString(calls.get().reader().header(0, 0).getClusterId());
+        return Long.toHexString(calls.get().reader().member().getClusterId());
     }
 
     private static boolean isKnown(HttpMethod method) {

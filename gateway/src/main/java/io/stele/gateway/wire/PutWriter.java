@@ -3,6 +3,7 @@ package io.stele.gateway.wire;
 import static io.stele.gateway.wire.WireBuffer.fieldLength;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -13,8 +14,8 @@ import io.stele.transport.codec.TxnReplyDecoder;
  * Encodes a PutResponse, or the TxnResponse to a guarded update.
  *
  * <pre>
- *   | 0x0A length | 0x08 cluster | 0x10 member | 0x18 revision | 0x20 term |   0x12 length KeyValue |
- *                                                                              only with prev_kv
+ *   | 0x0A length | 0x08 cluster | 0x10 member | 0x18 revision | 0x20 term | 0x28 leader |   0x12 length KeyValue |
+ *                                                                                            only with prev_kv
  * </pre>
  */
 public final class PutWriter {
@@ -28,6 +29,7 @@ public final class PutWriter {
     private static final int TAG_MEMBER_ID = 0x10;
     private static final int TAG_REVISION = 0x18;
     private static final int TAG_RAFT_TERM = 0x20;
+    private static final int TAG_LEADER_ID = 0x28;
     private static final int TAG_SUCCEEDED = 0x10;
     private static final int TAG_OPERATION = 0x1A;
     private static final int TAG_OPERATION_PUT = 0x12;
@@ -35,10 +37,10 @@ public final class PutWriter {
     private PutWriter() {}
 
     /** Expects the sequence at the reply and leaves it after the reply's parts. */
-    public static WireMessage write(long clusterId, long memberId, MessageSequence reply) {
+    public static WireMessage write(ResponseHeader member, MessageSequence reply) {
         PutReplyDecoder decoder =
                 new PutReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-        WireBuffer out = begin(clusterId, memberId, decoder.revision(), decoder.raftTerm());
+        WireBuffer out = begin(member, decoder.revision(), decoder.raftTerm());
         if (decoder.flags().previous()) {
             new PairWriter().writeNext(reply, out);
         }
@@ -49,7 +51,7 @@ public final class PutWriter {
      * Encodes the TxnResponse to a guarded update: one put, without its previous pair. Expects the sequence at the
      * transaction's reply, and does not move it. Returns null for any other reply.
      */
-    public static WireMessage writeTxn(long clusterId, long memberId, MessageSequence reply) {
+    public static WireMessage writeTxn(ResponseHeader member, MessageSequence reply) {
         TxnReplyDecoder txn =
                 new TxnReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         if (txn.replyCount() != 1
@@ -61,7 +63,7 @@ public final class PutWriter {
         if (put.flags().previous()) {
             return null;
         }
-        WireBuffer out = begin(clusterId, memberId, txn.revision(), txn.raftTerm());
+        WireBuffer out = begin(member, txn.revision(), txn.raftTerm());
         out.field(TAG_SUCCEEDED, txn.flags().succeeded() ? 1 : 0);
         int headerLength = fieldLength(put.revision());
         out.tag(TAG_OPERATION);
@@ -74,20 +76,29 @@ public final class PutWriter {
         return out.take();
     }
 
-    private static WireBuffer begin(long clusterId, long memberId, long revision, long raftTerm) {
+    private static WireBuffer begin(ResponseHeader member, long revision, long raftTerm) {
         WireBuffer out = new WireBuffer(ByteBufAllocator.DEFAULT);
-        header(clusterId, memberId, revision, raftTerm, out);
+        header(member, revision, raftTerm, out);
         return out;
     }
 
     /** Writes the header of any response, and reserves space for a few more fields. */
-    static void header(long clusterId, long memberId, long revision, long raftTerm, WireBuffer out) {
+    static void header(ResponseHeader member, long revision, long raftTerm, WireBuffer out) {
         out.reserve(FIXED_LENGTH_MAX);
         out.tag(TAG_HEADER);
-        out.varint(fieldLength(clusterId) + fieldLength(memberId) + fieldLength(revision) + fieldLength(raftTerm));
-        out.field(TAG_CLUSTER_ID, clusterId);
-        out.field(TAG_MEMBER_ID, memberId);
+        out.varint(headerLength(member, revision, raftTerm));
+        out.field(TAG_CLUSTER_ID, member.getClusterId());
+        out.field(TAG_MEMBER_ID, member.getMemberId());
         out.field(TAG_REVISION, revision);
         out.field(TAG_RAFT_TERM, raftTerm);
+        out.field(TAG_LEADER_ID, member.getLeaderId());
+    }
+
+    static int headerLength(ResponseHeader member, long revision, long raftTerm) {
+        return fieldLength(member.getClusterId())
+                + fieldLength(member.getMemberId())
+                + fieldLength(revision)
+                + fieldLength(raftTerm)
+                + fieldLength(member.getLeaderId());
     }
 }

@@ -1,6 +1,7 @@
 package io.stele.gateway.wire;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.RangeReplyDecoder;
 
@@ -19,14 +20,14 @@ public final class RangeWriter {
     private RangeWriter() {}
 
     /** Expects the sequence at the reply and leaves it after the reply's pairs. The caller owns the result. */
-    public static WireMessage write(long clusterId, long memberId, MessageSequence reply) {
+    public static WireMessage write(ResponseHeader member, MessageSequence reply) {
         RangeReplyDecoder range =
                 new RangeReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         boolean isLast = !range.flags().partial();
         WireBuffer out = new WireBuffer(ByteBufAllocator.DEFAULT);
         out.expect(reply.limit() - reply.messageOffset() + PutWriter.FIXED_LENGTH_MAX);
         if (isLast) {
-            PutWriter.header(clusterId, memberId, range.revision(), range.raftTerm(), out);
+            PutWriter.header(member, range.revision(), range.raftTerm(), out);
         }
         PairWriter pair = new PairWriter();
         for (long remaining = range.kvCount(); remaining > 0; remaining--) {

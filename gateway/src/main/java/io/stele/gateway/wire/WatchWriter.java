@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
 
 /** Encodes one stream's events and the responses that carry them, as protobuf or as JSON. Not thread-safe. */
 public final class WatchWriter {
@@ -27,15 +28,13 @@ public final class WatchWriter {
     }
 
     private final Protocol protocol;
-    private final long clusterId;
-    private final long memberId;
+    private final Supplier<ResponseHeader> member;
     private final EventsWriter writer = new EventsWriter(ByteBufAllocator.DEFAULT);
 
-    /** Only the cluster ID and the member ID of {@code identity} are used. */
-    public WatchWriter(ResponseHeader identity, boolean isJson) {
+    /** {@code member} gives the IDs for each response's header. */
+    public WatchWriter(Supplier<ResponseHeader> member, boolean isJson) {
         protocol = isJson ? Protocol.JSON : Protocol.GRPC;
-        clusterId = identity.getClusterId();
-        memberId = identity.getMemberId();
+        this.member = member;
     }
 
     /** Encodes the next {@code count} events, which take at most {@code length} bytes. The caller releases them. */
@@ -71,19 +70,18 @@ public final class WatchWriter {
     }
 
     private ByteBuf start(long revision, long raftTerm, long watchId, boolean isFragment) {
-        int headerLength = WireBuffer.fieldLength(clusterId)
-                + WireBuffer.fieldLength(memberId)
-                + WireBuffer.fieldLength(revision)
-                + WireBuffer.fieldLength(raftTerm);
+        ResponseHeader ids = member.get();
+        int headerLength = PutWriter.headerLength(ids, revision, raftTerm);
         byte[] bytes = new byte[2 + headerLength + WireBuffer.fieldLength(watchId) + (isFragment ? 2 : 0)];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
             out.writeTag(WatchResponse.HEADER_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(headerLength);
-            field(out, ResponseHeader.CLUSTER_ID_FIELD_NUMBER, clusterId);
-            field(out, ResponseHeader.MEMBER_ID_FIELD_NUMBER, memberId);
+            field(out, ResponseHeader.CLUSTER_ID_FIELD_NUMBER, ids.getClusterId());
+            field(out, ResponseHeader.MEMBER_ID_FIELD_NUMBER, ids.getMemberId());
             field(out, ResponseHeader.REVISION_FIELD_NUMBER, revision);
             field(out, ResponseHeader.RAFT_TERM_FIELD_NUMBER, raftTerm);
+            field(out, ResponseHeader.LEADER_ID_FIELD_NUMBER, ids.getLeaderId());
             field(out, WatchResponse.WATCH_ID_FIELD_NUMBER, watchId);
             field(out, WatchResponse.FRAGMENT_FIELD_NUMBER, isFragment ? 1 : 0);
         } catch (IOException e) {

@@ -36,6 +36,9 @@ class RpcComparisonTest {
     void shouldRespondAsEtcdDidExceptForTheDocumentedDifferences() throws Exception {
         Map<String, String> expected = read(RECORDING);
         expected.putAll(read("differences.txt"));
+        // As from etcd 3.8, each header that names the member also names its leader, while there is one.
+        expected.replaceAll((call, outcome) ->
+                call.contains("no quorum") ? outcome : outcome.replace("member_id:*", "leader_id:* member_id:*"));
 
         compare(expected, Program.stele(), "stele.txt");
     }

@@ -37,6 +37,7 @@ final class RpcSurvey {
             "cluster_id",
             "member_id",
             "raft_term",
+            "leader_id",
             "memberID",
             "leader",
             "raftIndex",

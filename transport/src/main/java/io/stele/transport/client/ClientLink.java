@@ -83,6 +83,9 @@ public interface ClientLink extends AutoCloseable {
     /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}
 
+    /** Reports the leader that the member knows of, or 0, for {@link LocalLink#leaderId}. */
+    default void reportLeader(long memberId) {}
+
     /** Protects the caller's connection from eviction; see {@link ConnectionSlot}. */
     default void onAuthenticated(Caller caller) {}
 

@@ -26,6 +26,11 @@ public interface LocalLink {
     /** Whether authentication is enabled, as last reported by the node. Thread-safe. */
     boolean requiresAuthentication();
 
+    /** The leader as last reported by the node, or 0 if it knows of none. Thread-safe. */
+    default long leaderId() {
+        return 0;
+    }
+
     /** False while the member warms up, although its metrics ports are open. Thread-safe. */
     default boolean areClientPortsOpen() {
         return true;

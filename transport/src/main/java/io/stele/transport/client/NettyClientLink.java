@@ -83,6 +83,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** Null until the node has started. */
     private volatile IoReader.Factory readers;
 
+    private volatile long leaderId;
+
     private volatile boolean requiresAuthentication;
 
     private volatile boolean isQueueShort;
@@ -340,6 +342,18 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public boolean isTracing() {
         return context.isTracing;
+    }
+
+    @Override
+    public long leaderId() {
+        return leaderId;
+    }
+
+    @Override
+    public void reportLeader(long memberId) {
+        if (leaderId != memberId) {
+            leaderId = memberId;
+        }
     }
 
     @Override

@@ -376,7 +376,7 @@ public final class MemberRequests {
             MoveLeaderReplyEncoder reply = new MoveLeaderReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, headerEncoder)
                     .correlationId(transfer.correlationId())
-                    .revision(0)
+                    .revision(state.machine().revision())
                     .raftTerm(raft.term());
             reply.flags().clear();
             responder.complete(transfer, buffer, 0, reply.limit());

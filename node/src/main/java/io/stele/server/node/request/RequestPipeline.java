@@ -432,6 +432,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     public void flush() {
+        clients.reportLeader(raft.leaderId());
         watches.flush(flushClients);
     }
 

@@ -2,6 +2,7 @@ package io.stele.perf.dev.differential;
 
 import com.google.protobuf.Message;
 import io.stele.gateway.etcdserverpb.AuthenticateResponse;
+import io.stele.gateway.etcdserverpb.DefragmentResponse;
 import io.stele.gateway.etcdserverpb.HashKVResponse;
 import io.stele.gateway.etcdserverpb.HashResponse;
 import io.stele.gateway.etcdserverpb.LeaseLeasesResponse;
@@ -11,6 +12,7 @@ import io.stele.gateway.etcdserverpb.Member;
 import io.stele.gateway.etcdserverpb.MemberAddResponse;
 import io.stele.gateway.etcdserverpb.MemberListResponse;
 import io.stele.gateway.etcdserverpb.MemberRemoveResponse;
+import io.stele.gateway.etcdserverpb.MoveLeaderResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
@@ -39,6 +41,9 @@ final class ComparedResponse {
         if (!(answer instanceof Message message)) {
             // Versions differ in which of a transaction's several errors they report.
             return request instanceof TxnRequest && DATA_REFUSALS.contains(answer) ? DATA_REFUSALS : answer;
+        }
+        if (message instanceof DefragmentResponse || message instanceof MoveLeaderResponse) {
+            return message.getDefaultInstanceForType(); // they hold only a header, which etcd sends from 3.8 on
         }
         Message.Builder builder = message.toBuilder();
         builder.setField(
