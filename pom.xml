@@ -74,7 +74,6 @@
     <micrometer.version>1.15.5</micrometer.version>
     <slf4j.version>2.0.19</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <jackson.version>2.21.10</jackson.version>
     <!-- The highest JIT tier of the slow tests. The quick tests end before the optimizing compiler pays off. -->
     <test.compiler>4</test.compiler>
     <test.compilerInUse>1</test.compilerInUse>
@@ -110,13 +109,6 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
-        <artifactId>jackson-bom</artifactId>
-        <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -527,6 +519,15 @@
                   <excludes>
                     <exclude>net.openhft:chronicle-analytics</exclude>
                     <exclude>io.aeron:aeron-all</exclude>
+                  </excludes>
+                </bannedDependencies>
+                <bannedDependencies>
+                  <message>Use Gson, which grpc-java, protobuf and Tink bring in any case.</message>
+                  <searchTransitive>false</searchTransitive>
+                  <excludes>
+                    <exclude>com.fasterxml.jackson.core:jackson-core</exclude>
+                    <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
+                    <exclude>tools.jackson.core</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

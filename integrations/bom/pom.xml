@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- No parent: importing this must not impose the server's versions of Netty, Jackson and JUnit. -->
+  <!-- No parent: importing this must not impose the server's versions of Netty, Gson and JUnit. -->
   <groupId>io.stele</groupId>
   <artifactId>stele-bom</artifactId>
   <version>0.7.0</version>

@@ -2,9 +2,11 @@ package io.stele.ctl.admin;
 
 import static io.stele.ctl.command.Connection.await;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.stele.client.DiagnosticsClient;
 import io.stele.ctl.command.Invocation;
 import io.stele.ctl.format.TableFormat;
@@ -13,8 +15,6 @@ import io.stele.ctl.text.Console;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
 import io.stele.ctl.text.JsonText;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -82,16 +82,11 @@ public final class TopCommand {
     }
 
     private static TopCommand parse(String diagnostics, String endpoint) {
-        try (JsonParser in = new JsonFactory().createParser(diagnostics)) {
-            in.nextToken();
-            while (in.nextToken() == JsonToken.FIELD_NAME) {
-                in.nextToken();
-                if (in.currentName().equals("top")) {
-                    return parseTop(in);
-                }
-                in.skipChildren();
+        try {
+            if (JsonParser.parseString(diagnostics).getAsJsonObject().get("top") instanceof JsonObject top) {
+                return parseTop(top);
             }
-        } catch (IOException e) {
+        } catch (JsonParseException | IllegalStateException e) {
             throw new CliException(
                     CliException.ERROR, "cannot read the response of " + endpoint + ": " + e.getMessage());
         }
@@ -99,43 +94,31 @@ public final class TopCommand {
                 CliException.ERROR, endpoint + " does not count usage: top needs release 0.3.0 or later");
     }
 
-    private static TopCommand parseTop(JsonParser in) throws IOException {
+    private static TopCommand parseTop(JsonObject json) {
         TopCommand top = new TopCommand();
-        while (in.nextToken() == JsonToken.FIELD_NAME) {
-            String field = in.currentName();
-            in.nextToken();
-            if (field.equals("windowNs")) {
-                top.windowNs = in.getLongValue();
-            } else if (KINDS.contains(field)) {
-                List<Row> all = new ArrayList<>();
-                while (in.nextToken() == JsonToken.START_OBJECT) {
-                    all.add(parseRow(in));
-                }
-                top.rows.put(field, all);
-            } else {
-                in.skipChildren();
+        top.windowNs = number(json, "windowNs");
+        for (String kind : KINDS) {
+            if (json.get(kind) instanceof JsonArray all) {
+                top.rows.put(
+                        kind,
+                        all.asList().stream()
+                                .map(row -> parseRow(row.getAsJsonObject()))
+                                .toList());
             }
         }
         return top;
     }
 
-    private static Row parseRow(JsonParser in) throws IOException {
-        String name = "";
-        Map<String, Long> numbers = new HashMap<>();
-        while (in.nextToken() == JsonToken.FIELD_NAME) {
-            String field = in.currentName();
-            if (in.nextToken() == JsonToken.VALUE_NUMBER_INT) {
-                numbers.put(field, in.getLongValue());
-            } else if (field.equals("name")) {
-                name = in.getText();
-            }
-            in.skipChildren();
-        }
+    private static Row parseRow(JsonObject row) {
         return new Row(
-                name,
-                numbers.getOrDefault("requests", 0L),
-                numbers.getOrDefault("bytes", 0L),
-                numbers.getOrDefault("nodeNs", 0L));
+                row.get("name") instanceof JsonPrimitive name ? name.getAsString() : "",
+                number(row, "requests"),
+                number(row, "bytes"),
+                number(row, "nodeNs"));
+    }
+
+    private static long number(JsonObject json, String name) {
+        return json.get(name) instanceof JsonPrimitive value && value.isNumber() ? value.getAsLong() : 0;
     }
 
     private void print(String endpoint, Console console) {

@@ -1,5 +1,6 @@
 package io.stele.gateway.http;
 
+import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -10,7 +11,6 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.ApiError;
-import io.stele.transport.JsonString;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import java.util.ArrayList;
@@ -113,11 +113,13 @@ final class HealthChecks {
 
     private void sendHealth(HttpCall call, String reason) {
         counts.onHealth(reason == null);
+        JsonObject json = new JsonObject();
+        json.addProperty("health", String.valueOf(reason == null));
+        json.addProperty("reason", reason == null ? "" : reason);
         call.reply(
                 reason == null ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 HttpReplies.TEXT, // etcd sends this JSON as text/plain
-                "{\"health\":\"" + (reason == null) + "\",\"reason\":" + JsonString.quoted(reason == null ? "" : reason)
-                        + (reason == null ? "}" : "}\n"));
+                json + (reason == null ? "" : "\n"));
     }
 
     // ---- /livez, /readyz

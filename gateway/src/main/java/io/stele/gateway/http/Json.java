@@ -1,5 +1,6 @@
 package io.stele.gateway.http;
 
+import com.google.gson.JsonObject;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
@@ -10,7 +11,6 @@ import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.JsonString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,6 +145,9 @@ final class Json {
     /** An error body in the format of etcd's JSON gateway. */
     static String failure(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
-        return "{\"code\":" + status.getCode().value() + ",\"message\":" + JsonString.quoted(text) + "}";
+        JsonObject json = new JsonObject();
+        json.addProperty("code", status.getCode().value());
+        json.addProperty("message", text);
+        return json.toString();
     }
 }

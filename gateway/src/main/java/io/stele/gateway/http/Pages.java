@@ -1,5 +1,6 @@
 package io.stele.gateway.http;
 
+import com.google.gson.JsonObject;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -68,7 +69,11 @@ final class Pages {
 
     private String versions() {
         String minor = StatusReader.minor(version);
-        return "{\"etcdserver\":\"" + version + "\",\"etcdcluster\":\"" + minor + "\",\"storage\":\"" + minor + "\"}";
+        JsonObject json = new JsonObject();
+        json.addProperty("etcdserver", version);
+        json.addProperty("etcdcluster", minor);
+        json.addProperty("storage", minor);
+        return json.toString();
     }
 
     /** etcd's error text for a failed health check. */

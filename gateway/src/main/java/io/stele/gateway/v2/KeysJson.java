@@ -1,13 +1,12 @@
 package io.stele.gateway.v2;
 
-import io.stele.transport.JsonString;
 import java.time.Instant;
 
 /** Writes v2 responses with etcd's field names, field order and escaping. */
 final class KeysJson {
     private static final long MS_PER_SECOND = 1000;
 
-    private final StringBuilder out = new StringBuilder(256);
+    private final GoJson out = new GoJson();
     private final long nowMs;
 
     /** {@code nowMs}: the Unix time from which remaining TTLs are computed. */
@@ -16,28 +15,30 @@ final class KeysJson {
     }
 
     static String error(KeysException failure) {
-        KeysJson json = new KeysJson(0);
-        json.out.append("{\"errorCode\":").append(failure.error.code);
-        json.out.append(",\"message\":").append(JsonString.quotedForHtml(failure.error.text));
-        json.out.append(",\"cause\":").append(JsonString.quotedForHtml(failure.cause));
-        json.out.append(",\"index\":").append(failure.index).append('}');
-        return json.out.toString();
+        GoJson json = new GoJson().beginObject();
+        json.name("errorCode").value(failure.error.code);
+        json.name("message").value(failure.error.text);
+        json.name("cause").value(failure.cause);
+        json.name("index").value(failure.index);
+        return json.endObject().take();
     }
 
     /** An event with its node. {@code previous} may be null. */
     static String event(Action action, Node node, Node previous, long nowMs) {
         KeysJson json = new KeysJson(nowMs);
-        json.begin(action).append(",\"node\":");
+        json.begin(action).name("node");
         boolean isGone = action == Action.DELETE || action == Action.COMPARE_AND_DELETE || action == Action.EXPIRE;
         if (isGone) {
             json.key(node.path());
-            json.out.append(node.isDirectory() ? ",\"dir\":true" : "");
+            if (node.isDirectory()) {
+                json.out.name("dir").value(true);
+            }
         } else {
             json.open(node);
         }
         json.close(node);
         if (previous != null) {
-            json.out.append(",\"prevNode\":");
+            json.out.name("prevNode");
             json.open(previous);
             json.close(previous);
         }
@@ -51,49 +52,51 @@ final class KeysJson {
         return json.end();
     }
 
-    StringBuilder begin(Action action) {
-        return out.append("{\"action\":\"").append(action.text).append('"');
+    GoJson begin(Action action) {
+        return out.beginObject().name("action").value(action.text);
     }
 
     /** Starts a node. Its children and {@link #close} must follow. */
     void open(Node node) {
         key(node.path());
         if (node.isDirectory()) {
-            out.append(",\"dir\":true");
+            out.name("dir").value(true);
         } else {
-            out.append(",\"value\":")
-                    .append(JsonString.quotedForHtml(node.value().toStringUtf8()));
+            out.name("value").value(node.value().toStringUtf8());
         }
         if (node.expiresMs() != 0) {
-            out.append(",\"expiration\":\"").append(Instant.ofEpochMilli(node.expiresMs()));
-            out.append('"');
+            out.name("expiration").value(Instant.ofEpochMilli(node.expiresMs()).toString());
             long seconds = Math.floorDiv(node.expiresMs() - nowMs + MS_PER_SECOND - 1, MS_PER_SECOND);
             if (seconds > 0) {
-                out.append(",\"ttl\":").append(seconds);
+                out.name("ttl").value(seconds);
             }
         }
     }
 
     private void key(KeyPath path) {
-        out.append("{\"key\":").append(JsonString.quotedForHtml(path.toString()));
+        out.beginObject().name("key").value(path.toString());
     }
 
     /** Starts the root directory, which has no stored node. */
     void openRoot() {
-        out.append(",\"node\":{\"dir\":true");
+        out.beginObject().name("dir").value(true);
     }
 
     void closeRoot() {
-        out.append('}');
+        out.endObject();
     }
 
     void close(Node node) {
-        out.append(",\"modifiedIndex\":").append(node.modifiedIndex());
-        out.append(",\"createdIndex\":").append(node.createdIndex()).append('}');
+        out.name("modifiedIndex").value(node.modifiedIndex());
+        out.name("createdIndex").value(node.createdIndex()).endObject();
     }
 
-    void raw(String text) {
-        out.append(text);
+    void openChildren() {
+        out.name("nodes").beginArray();
+    }
+
+    void closeChildren() {
+        out.endArray();
     }
 
     int length() {
@@ -101,13 +104,10 @@ final class KeysJson {
     }
 
     String take() {
-        String text = out.toString();
-        out.setLength(0);
-        out.trimToSize(); // no budget counts the heap that a paused reader would keep here
-        return text;
+        return out.take();
     }
 
     String end() {
-        return out.append('}').toString();
+        return out.endObject().take();
     }
 }

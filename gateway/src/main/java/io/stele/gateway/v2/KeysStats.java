@@ -1,5 +1,6 @@
 package io.stele.gateway.v2;
 
+import com.google.gson.JsonObject;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -40,15 +41,12 @@ final class KeysStats {
     }
 
     String json() {
-        StringBuilder json = new StringBuilder("{");
+        JsonObject json = new JsonObject();
         NAMES.forEach((action, name) -> {
-            json.append('"').append(name).append("Success\":").append(succeeded.get(action));
-            json.append(",\"")
-                    .append(name)
-                    .append("Fail\":")
-                    .append(failed.get(action))
-                    .append(',');
+            json.addProperty(name + "Success", succeeded.get(action).sum());
+            json.addProperty(name + "Fail", failed.get(action).sum());
         });
-        return json.append("\"watchers\":").append(waits).append('}').toString();
+        json.addProperty("watchers", waits.sum());
+        return json.toString();
     }
 }

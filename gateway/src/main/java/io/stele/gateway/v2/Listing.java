@@ -25,11 +25,10 @@ final class Listing {
         this.root = root;
         this.recursive = recursive;
         json = new KeysJson(nowMs);
-        json.begin(Action.GET);
+        json.begin(Action.GET).name("node");
         if (top == null) {
             json.openRoot();
         } else {
-            json.raw(",\"node\":");
             json.open(top);
         }
         open.push(top == null ? Node.of(root, Action.IMPLIED, true, 0, ByteString.EMPTY) : top);
@@ -59,7 +58,9 @@ final class Listing {
             return;
         }
         int before = counts.pop();
-        json.raw(before == 0 ? ",\"nodes\":[" : ",");
+        if (before == 0) {
+            json.openChildren();
+        }
         counts.push(before + 1);
         json.open(node);
         if (node.isDirectory()) {
@@ -72,7 +73,7 @@ final class Listing {
 
     private void close() {
         if (counts.pop() > 0) {
-            json.raw("]");
+            json.closeChildren();
         }
         json.close(open.pop());
     }
@@ -111,7 +112,7 @@ final class Listing {
             close();
         }
         if (counts.pop() > 0) {
-            json.raw("]");
+            json.closeChildren();
         }
         if (root.isRoot()) {
             json.closeRoot();

@@ -7,7 +7,6 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.Statuses;
-import io.stele.transport.JsonString;
 import io.stele.transport.client.Caller;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
@@ -31,9 +30,7 @@ final class MemberPages {
     }
 
     private void onFailure(Status status) {
-        sink.json(
-                Statuses.isAuthFailure(status) ? 401 : 503,
-                "{\"message\":" + JsonString.quotedForHtml(String.valueOf(status.getDescription())) + "}\n");
+        sink.json(Statuses.isAuthFailure(status) ? 401 : 503, message(String.valueOf(status.getDescription())) + '\n');
     }
 
     HttpSite.Opened open(HttpMethod method, String path) {
@@ -70,12 +67,7 @@ final class MemberPages {
                         members.stream()
                                 .flatMap(member -> member.getClientURLsList().stream())
                                 .collect(Collectors.joining(", "))));
-            default ->
-                requests.members(members -> sink.json(
-                        200,
-                        members.stream()
-                                .map(MemberPages::member)
-                                .collect(Collectors.joining(",", "{\"members\":[", "]}\n"))));
+            default -> requests.members(members -> sink.json(200, list(members) + '\n'));
         }
     }
 
@@ -84,44 +76,70 @@ final class MemberPages {
     }
 
     private String self(StatusResponse status) {
-        return "{\"name\":" + JsonString.quotedForHtml(memberName) + ",\"id\":\""
-                + Long.toHexString(status.getHeader().getMemberId()) + "\",\"state\":\""
-                + (leads(status) ? "StateLeader" : "StateFollower") + "\",\"startTime\":\""
-                + Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime())
-                + "\",\"leaderInfo\":{\"leader\":\"" + Long.toHexString(status.getLeader()) + "\"}}";
+        long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
+        GoJson json = new GoJson().beginObject();
+        json.name("name").value(memberName);
+        json.name("id").value(Long.toHexString(status.getHeader().getMemberId()));
+        json.name("state").value(leads(status) ? "StateLeader" : "StateFollower");
+        json.name("startTime").value(Instant.ofEpochMilli(startMs).toString());
+        json.name("leaderInfo").beginObject();
+        json.name("leader").value(Long.toHexString(status.getLeader()));
+        return json.endObject().endObject().take();
     }
 
     private void leader(StatusResponse status, List<Member> members) {
         if (!leads(status)) {
-            sink.json(403, "{\"message\":\"not current leader\"}");
+            sink.json(403, message("not current leader"));
             return;
         }
-        String leader = Long.toHexString(status.getLeader());
-        sink.json(
-                200,
-                members.stream()
-                        .filter(member -> member.getID() != status.getLeader())
-                        .map(member -> '"' + Long.toHexString(member.getID()) + "\":{}")
-                        .collect(Collectors.joining(",", "{\"leader\":\"" + leader + "\",\"followers\":{", "}}")));
+        GoJson json = new GoJson().beginObject();
+        json.name("leader").value(Long.toHexString(status.getLeader()));
+        json.name("followers").beginObject();
+        for (Member member : members) {
+            if (member.getID() != status.getLeader()) {
+                json.name(Long.toHexString(member.getID())).beginObject().endObject();
+            }
+        }
+        sink.json(200, json.endObject().endObject().take());
     }
 
     private void leading(StatusResponse status, List<Member> members) {
         for (Member member : members) {
             if (member.getID() == status.getLeader()) {
-                sink.json(200, member(member) + '\n');
+                sink.json(200, write(new GoJson(), member).take() + '\n');
                 return;
             }
         }
-        sink.json(503, "{\"message\":\"During election\"}\n");
+        sink.json(503, message("During election") + '\n');
     }
 
-    private static String member(Member member) {
-        return "{\"id\":\"" + Long.toHexString(member.getID()) + "\",\"name\":"
-                + JsonString.quotedForHtml(member.getName()) + ",\"peerURLs\":" + urls(member.getPeerURLsList())
-                + ",\"clientURLs\":" + urls(member.getClientURLsList()) + '}';
+    private static String message(String text) {
+        return new GoJson()
+                .beginObject()
+                .name("message")
+                .value(text)
+                .endObject()
+                .take();
     }
 
-    private static String urls(List<String> urls) {
-        return urls.stream().map(JsonString::quotedForHtml).collect(Collectors.joining(",", "[", "]"));
+    private static String list(List<Member> members) {
+        GoJson json = new GoJson().beginObject().name("members").beginArray();
+        members.forEach(member -> write(json, member));
+        return json.endArray().endObject().take();
+    }
+
+    private static GoJson write(GoJson json, Member member) {
+        json.beginObject();
+        json.name("id").value(Long.toHexString(member.getID()));
+        json.name("name").value(member.getName());
+        write(json.name("peerURLs"), member.getPeerURLsList());
+        write(json.name("clientURLs"), member.getClientURLsList());
+        return json.endObject();
+    }
+
+    private static void write(GoJson json, List<String> urls) {
+        json.beginArray();
+        urls.forEach(json::value);
+        json.endArray();
     }
 }

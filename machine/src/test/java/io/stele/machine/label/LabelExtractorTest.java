@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.stele.transport.codec.LabelFormat;
 import java.io.IOException;
+import java.io.StringReader;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -99,7 +100,7 @@ class LabelExtractorTest {
     }
 
     @Test
-    void shouldAgreeWithJacksonOnMutatedTexts() {
+    void shouldAgreeWithGsonOnMutatedTexts() {
         String text = ("{'kind':'Pod','n':[-0.5e+3,10,true,false,null,{},[[]]],'metadata':{'name':'a long enough name',"
                         + " 'labels':{'tier':'a','app':'w\\u0065b\\\\','z':1,'b':'\\'q'}},'spec':{'labels':{'x':'y'}}}")
                 .replace('\'', '"');
@@ -115,7 +116,7 @@ class LabelExtractorTest {
             }
             // The scanner's window ends anywhere in the text.
             mutant.insert(0, " ".repeat(i % 4 == 0 ? JsonScanner.WINDOW_LENGTH - random.nextInt(text.length()) : 0));
-            Map<String, String> expected = withJackson(mutant.toString());
+            Map<String, String> expected = withGson(mutant.toString());
             assertEquals(expected, extract(KUBERNETES, mutant.toString().getBytes(UTF_8)), mutant::toString);
             parsed += expected == null ? 0 : 1;
         }
@@ -178,12 +179,12 @@ class LabelExtractorTest {
         return isParsed ? found : null;
     }
 
-    private static Map<String, String> withJackson(String text) {
+    private static Map<String, String> withGson(String text) {
         Object node;
-        try (JsonParser parser = new JsonFactory().createParser(text)) {
-            parser.nextToken();
-            node = tree(parser);
-            if (parser.nextToken() != null) {
+        try (JsonReader in = new JsonReader(new StringReader(text))) {
+            in.setStrictness(Strictness.STRICT);
+            node = tree(in);
+            if (in.peek() != JsonToken.END_DOCUMENT) {
                 return null;
             }
         } catch (IOException e) {
@@ -200,21 +201,31 @@ class LabelExtractorTest {
         return node == null || node instanceof Map ? found : null;
     }
 
-    private static Object tree(JsonParser parser) throws IOException {
-        JsonToken first = parser.currentToken();
-        if (first == JsonToken.START_OBJECT) {
-            Map<String, Object> members = new TreeMap<>();
-            while (parser.nextToken() != JsonToken.END_OBJECT) {
-                String name = parser.currentName();
-                parser.nextToken();
-                members.put(name, tree(parser));
+    private static Object tree(JsonReader in) throws IOException {
+        JsonToken first = in.peek();
+        switch (first) {
+            case BEGIN_OBJECT -> {
+                Map<String, Object> members = new TreeMap<>();
+                in.beginObject();
+                while (in.hasNext()) {
+                    members.put(in.nextName(), tree(in));
+                }
+                in.endObject();
+                return members;
             }
-            return members;
+            case BEGIN_ARRAY -> {
+                in.beginArray();
+                while (in.hasNext()) {
+                    tree(in);
+                }
+                in.endArray();
+            }
+            case STRING -> {
+                return in.nextString();
+            }
+            default -> in.skipValue();
         }
-        while (first == JsonToken.START_ARRAY && parser.nextToken() != JsonToken.END_ARRAY) {
-            tree(parser);
-        }
-        return first == JsonToken.VALUE_STRING ? parser.getText() : first == JsonToken.VALUE_NULL ? null : first;
+        return first == JsonToken.NULL ? null : first;
     }
 
     private static Map<String, String> withProtobufJava(byte[] value) {

@@ -2,7 +2,6 @@ package io.stele.perf.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -85,9 +84,7 @@ final class Chart {
     }
 
     String html() {
-        String json = new ObjectMapper()
-                .valueToTree(Map.of("label", label, "x", x, "y", y, "lines", lines))
-                .toString();
+        String json = ReportJson.line(Map.of("label", label, "x", x, "y", y, "lines", lines));
         return lines.isEmpty() ? "" : "<div></div><script>plot(" + json.replace("<", "\\u003c") + ")</script>\n";
     }
 

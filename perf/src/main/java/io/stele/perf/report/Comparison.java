@@ -82,7 +82,7 @@ public final class Comparison {
     /** Writes the page and {@code verdict.json}. */
     public void write(Path directory, Verdict verdict) throws IOException {
         Files.writeString(Files.createDirectories(directory).resolve("index.html"), html(verdict));
-        Summary.JSON.writeValue(directory.resolve("verdict.json").toFile(), verdict);
+        ReportJson.write(directory.resolve("verdict.json"), verdict);
     }
 
     String html(Verdict verdict) {

@@ -1,7 +1,5 @@
 package io.stele.perf.report;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.stele.perf.load.Supervisor;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -23,7 +21,6 @@ import org.HdrHistogram.Histogram;
  * index.html} and a percentile file for each latency.
  */
 public final class Findings {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
     private static final double NS_PER_MS = 1e6;
 
     private final String title;
@@ -99,7 +96,7 @@ public final class Findings {
         all.put("latencies", summaries);
         all.put("violations", violations);
         all.put("invalid", invalid);
-        Files.writeString(directory.resolve("findings.json"), JSON.writeValueAsString(all) + "\n");
+        ReportJson.write(directory.resolve("findings.json"), all);
         Files.writeString(directory.resolve("index.html"), html(machine, summaries, startedAt));
         for (Map.Entry<String, Histogram> latency : latencies.entrySet()) {
             Path file = directory.resolve(latency.getKey().replaceAll("\\W+", "-") + ".hgrm");

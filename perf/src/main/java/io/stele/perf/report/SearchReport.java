@@ -63,7 +63,7 @@ public record SearchReport(long rate, Verdict verdict, List<Step> steps) {
                                 .toList())
                 + RunPage.details(shown);
         Files.writeString(directory.resolve("index.html"), Html.page(shown.title(), body));
-        Summary.JSON.writeValue(directory.resolve("search.json").toFile(), this);
+        ReportJson.write(directory.resolve("search.json"), this);
         shown.write(directory);
     }
 }

@@ -1,9 +1,6 @@
 package io.stele.perf.report;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.google.gson.JsonParseException;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
@@ -16,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -75,9 +74,6 @@ public record Summary(
         List<Stage> stages) {
 
     static final int VERSION = 1;
-    static final ObjectMapper JSON = new ObjectMapper()
-            .enable(SerializationFeature.INDENT_OUTPUT)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     public Summary {
         invalid = invalid == null ? List.of() : invalid;
@@ -154,15 +150,7 @@ public record Summary(
     }
 
     public void write(Path directory) throws IOException {
-        Files.writeString(directory.resolve("summary.json"), json() + "\n");
-    }
-
-    String json() {
-        try {
-            return JSON.writeValueAsString(this);
-        } catch (JsonProcessingException e) {
-            throw new BenchException("cannot write the summary: " + e.getMessage(), e);
-        }
+        ReportJson.write(directory.resolve("summary.json"), this);
     }
 
     /** Reads {@code summary.json}, given it or its directory. */
@@ -172,13 +160,16 @@ public record Summary(
             throw new BenchException("no report in " + path + ": " + file + " does not exist");
         }
         try {
-            Summary summary = JSON.readValue(file.toFile(), Summary.class);
-            if (summary.version != VERSION || summary.latency == null) {
+            Summary summary = ReportJson.read(file, Summary.class);
+            if (summary == null || summary.version != VERSION || summary.latency == null) {
                 throw new BenchException(file + " is not a report of this version");
             }
             return summary;
-        } catch (JsonProcessingException e) {
-            throw new BenchException(file + " is not a report: " + e.getOriginalMessage(), e);
+        } catch (JsonParseException e) {
+            // The rest of Gson's message is advice for programmers.
+            Matcher place = Pattern.compile(" at (line|\\$).*").matcher(e.getMessage());
+            throw new BenchException(
+                    file + " is not a report: unexpected JSON" + (place.find() ? place.group() : ""), e);
         } catch (IOException e) {
             throw new BenchException("cannot read " + file + ": " + e.getMessage(), e);
         }

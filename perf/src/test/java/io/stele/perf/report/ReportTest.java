@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.MetricsPage;
@@ -85,6 +86,15 @@ class ReportTest {
         assertEquals(500.0, read.latency().p50() / (double) MS, 1);
         assertEquals(990.0, read.latency().p99() / (double) MS, 1);
         assertEquals(1000.0, read.latency().max() / (double) MS, 1);
+    }
+
+    @Test
+    void shouldKeepNumbersThatJsonLacksAsStrings() throws IOException {
+        Path file = directory.resolve("stage.json");
+        Stage stage = new Stage("<a>", 1, 0.5, Double.POSITIVE_INFINITY);
+        ReportJson.write(file, stage);
+        assertEquals("{\"name\":\"<a>\",\"count\":1,\"meanNs\":0.5,\"p99Ns\":\"Infinity\"}", ReportJson.line(stage));
+        assertEquals(stage, ReportJson.read(file, Stage.class));
     }
 
     @Test
@@ -171,12 +181,9 @@ class ReportTest {
         for (; chart.find(); count++) {
             assertTrue(html.contains("var uPlot="), "the page carries the library");
             assertFalse(chart.group(1).contains("NaN") || chart.group(1).contains("Infinity"), chart.group(1));
-            assertTrue(
-                    new ObjectMapper()
-                            .readTree(chart.group(1))
-                            .at("/lines/0/ys/0")
-                            .isNumber(),
-                    chart.group(1));
+            JsonObject plot = JsonParser.parseString(chart.group(1)).getAsJsonObject();
+            JsonObject line = plot.getAsJsonArray("lines").get(0).getAsJsonObject();
+            assertTrue(line.getAsJsonArray("ys").get(0).getAsJsonPrimitive().isNumber(), chart.group(1));
         }
         return count;
     }

@@ -1,7 +1,6 @@
 package io.stele.server.cli;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.gson.stream.JsonWriter;
 import io.stele.backup.BackupFile;
 import io.stele.backup.restore.Gap;
 import io.stele.backup.restore.History;
@@ -80,31 +79,31 @@ final class BackupListCommand implements Callable<Integer> {
 
     private static String json(List<History> histories) throws IOException {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
-            out.writeStartArray();
+        try (JsonWriter out = new JsonWriter(text)) {
+            out.beginArray();
             for (History history : histories) {
-                out.writeStartObject();
-                out.writeStringField("history", history.name());
-                out.writeStringField("clusterId", Long.toHexString(history.clusterId()));
-                out.writeNumberField("gaps", history.gaps().size());
-                out.writeArrayFieldStart("restorable");
+                out.beginObject();
+                out.name("history").value(history.name());
+                out.name("clusterId").value(Long.toHexString(history.clusterId()));
+                out.name("gaps").value(history.gaps().size());
+                out.name("restorable").beginArray();
                 for (History.Range range : history.ranges()) {
-                    out.writeStartObject();
+                    out.beginObject();
                     write(out, "from", range.first(), range.first().timeMs());
                     write(out, "to", range.last(), range.endTimeMs());
-                    out.writeEndObject();
+                    out.endObject();
                 }
-                out.writeEndArray();
-                out.writeEndObject();
+                out.endArray();
+                out.endObject();
             }
-            out.writeEndArray();
+            out.endArray();
         }
         return text.toString();
     }
 
-    private static void write(JsonGenerator out, String end, BackupFile file, long timeMs) throws IOException {
-        out.writeNumberField(end + "Revision", file.revision());
-        out.writeNumberField(end + "Index", file.index());
-        out.writeStringField(end + "Time", Times.format(timeMs));
+    private static void write(JsonWriter out, String end, BackupFile file, long timeMs) throws IOException {
+        out.name(end + "Revision").value(file.revision());
+        out.name(end + "Index").value(file.index());
+        out.name(end + "Time").value(Times.format(timeMs));
     }
 }

@@ -3,9 +3,13 @@ package io.stele.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.encoder.EncoderBase;
-import io.stele.transport.JsonString;
+import com.google.gson.stream.JsonWriter;
 import io.stele.transport.Secrets;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -29,21 +33,22 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
 
     @Override
     public byte[] encode(ILoggingEvent event) {
-        StringBuilder line = new StringBuilder(256);
-        line.append("{\"level\":");
-        line.append(JsonString.quoted(event.getLevel().toString().toLowerCase(Locale.ROOT)));
-        line.append(",\"ts\":");
-        line.append(JsonString.quoted(TIME.format(event.getInstant().atOffset(ZoneOffset.UTC))));
-        line.append(",\"caller\":");
-        line.append(JsonString.quoted(caller(event)));
-        line.append(",\"msg\":");
-        line.append(JsonString.quoted(secrets.redact(event.getFormattedMessage())));
-        if (event.getThrowableProxy() != null) {
-            line.append(",\"error\":");
-            line.append(JsonString.quoted(secrets.redact(event.getThrowableProxy()
-                            .getClassName() + ": " + event.getThrowableProxy().getMessage())));
+        StringWriter line = new StringWriter(256);
+        try (JsonWriter out = new JsonWriter(line)) {
+            out.beginObject();
+            out.name("level").value(event.getLevel().toString().toLowerCase(Locale.ROOT));
+            out.name("ts").value(TIME.format(event.getInstant().atOffset(ZoneOffset.UTC)));
+            out.name("caller").value(caller(event));
+            out.name("msg").value(secrets.redact(event.getFormattedMessage()));
+            IThrowableProxy error = event.getThrowableProxy();
+            if (error != null) {
+                out.name("error").value(secrets.redact(error.getClassName() + ": " + error.getMessage()));
+            }
+            out.endObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return line.append("}\n").toString().getBytes(UTF_8);
+        return line.append('\n').toString().getBytes(UTF_8);
     }
 
     private static String caller(ILoggingEvent event) {

@@ -1,8 +1,15 @@
 package io.stele.server.cli;
 
-import com.nimbusds.jose.util.JSONObjectUtils;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import com.google.gson.ToNumberPolicy;
+import com.google.gson.reflect.TypeToken;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import io.stele.server.config.ConfigException;
-import java.text.ParseException;
+import java.io.IOException;
+import java.io.StringReader;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -24,8 +31,8 @@ record LogRotation(long bytesMax, Duration ageMax, int backupsMax, ZoneId zone, 
     static LogRotation parse(String json) {
         Map<String, Object> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         try {
-            values.putAll(JSONObjectUtils.parse(json));
-        } catch (ParseException e) {
+            values.putAll(object(json));
+        } catch (IOException | JsonParseException e) {
             throw new ConfigException(FLAG + " must be a JSON object, such as {\"maxsize\": 100}, got '" + json + "'");
         }
         int mebibytes = number(values, "maxsize");
@@ -35,6 +42,22 @@ record LogRotation(long bytesMax, Duration ageMax, int backupsMax, ZoneId zone, 
                 number(values, "maxbackups"),
                 isOn(values, "localtime") ? ZoneId.systemDefault() : ZoneOffset.UTC,
                 isOn(values, "compress"));
+    }
+
+    private static Map<String, Object> object(String json) throws IOException {
+        Gson gson = new GsonBuilder()
+                .setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE)
+                .create();
+        JsonReader in = new JsonReader(new StringReader(json));
+        if (in.peek() == JsonToken.BEGIN_OBJECT) {
+            // Unlike Gson.fromJson, an adapter leaves the reader strict.
+            Map<String, Object> object =
+                    gson.getAdapter(new TypeToken<Map<String, Object>>() {}).read(in);
+            if (in.peek() == JsonToken.END_DOCUMENT) {
+                return object;
+            }
+        }
+        throw new JsonParseException("not one object");
     }
 
     private static int number(Map<String, Object> values, String key) {

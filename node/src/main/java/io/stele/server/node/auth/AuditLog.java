@@ -1,15 +1,17 @@
 package io.stele.server.node.auth;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import com.google.gson.stream.JsonWriter;
 import io.stele.server.config.AuthConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.transport.client.Caller;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +33,6 @@ public final class AuditLog implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 2000;
     private static final Map<String, String> END = Map.of();
 
-    private final JsonFactory json =
-            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
     private final BlockingQueue<Map<String, String>> queue = new ArrayBlockingQueue<>(QUEUED_MAX + 1);
     private final AtomicLong droppedCount = new AtomicLong();
     private final Thread writer = new Thread(this::writeUntilClosed, "stele-audit");
@@ -138,14 +138,22 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    private void encode(Map<String, String> fields, ByteArrayOutputStream lines) throws IOException {
-        try (JsonGenerator out = json.createGenerator(lines)) {
-            out.writeStartObject();
+    /** In ASCII, so that a client's text cannot reorder or break the lines in a viewer. */
+    private static void encode(Map<String, String> fields, ByteArrayOutputStream lines) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonWriter out = new JsonWriter(text)) {
+            out.beginObject();
             for (Map.Entry<String, String> field : fields.entrySet()) {
-                out.writeStringField(field.getKey(), field.getValue());
+                out.name(field.getKey()).value(field.getValue());
             }
-            out.writeEndObject();
-            out.writeRaw('\n');
+            out.endObject();
         }
+        text.append('\n').toString().chars().forEach(c -> {
+            if (c < 0x80) {
+                lines.write(c);
+            } else {
+                lines.writeBytes(("\\u" + HexFormat.of().withUpperCase().toHexDigits((char) c)).getBytes(US_ASCII));
+            }
+        });
     }
 }

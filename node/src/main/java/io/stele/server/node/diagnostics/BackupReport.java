@@ -1,6 +1,6 @@
 package io.stele.server.node.diagnostics;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.gson.stream.JsonWriter;
 import io.stele.server.node.backup.BackupStatus;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
@@ -34,14 +34,14 @@ final class BackupReport {
         page.counter("stele_backup_gaps_total", "Gaps that this member had to leave.", backup.gapCount());
     }
 
-    static void write(JsonGenerator out, BackupStatus backup) throws IOException {
+    static void write(JsonWriter out, BackupStatus backup) throws IOException {
         if (!backup.isEnabled()) {
             return;
         }
-        out.writeObjectFieldStart("backup");
-        out.writeStringField("problem", backup.problem());
-        out.writeNumberField("lagMs", backup.lagMs());
-        out.writeNumberField("revision", backup.revision());
-        out.writeEndObject();
+        out.name("backup").beginObject();
+        out.name("problem").value(backup.problem());
+        out.name("lagMs").value(backup.lagMs());
+        out.name("revision").value(backup.revision());
+        out.endObject();
     }
 }

@@ -14,6 +14,7 @@ import io.stele.server.node.member.Peers;
 import io.stele.server.node.platform.ThreadUsage;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
+import io.stele.server.node.usage.Accounts;
 import io.stele.server.node.watch.WatchHub;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.codec.ErrorCode;
@@ -200,8 +201,8 @@ public final class Diagnostics {
         page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
     }
 
-    private String statusPageJson(long nowNs) {
+    private String statusPageJson(Accounts accounts, long nowNs) {
         return new StatusPageData(log, state, peers, peerMonitor, stats, leadership, slowRequests)
-                .json(counters.snapshots(), backup.apply(nowNs), nowNs);
+                .json(counters.snapshots(), backup.apply(nowNs), accounts, nowNs);
     }
 }

@@ -19,7 +19,7 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.MetricsReplyEncoder;
 import io.stele.transport.codec.StatusReplyEncoder;
 import java.util.StringJoiner;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Answers the requests in which a member reports on itself. None of them needs a quorum. */
@@ -32,7 +32,7 @@ public final class Reports {
     private final Responder responder;
     private final QuorumMonitor quorum;
     private final MetricsPage metrics;
-    private final LongFunction<String> statusPage;
+    private final BiFunction<Accounts, Long, String> statusPage;
     private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final StatusReplyEncoder encoder = new StatusReplyEncoder();
@@ -44,7 +44,7 @@ public final class Reports {
             Responder responder,
             QuorumMonitor quorum,
             MetricsPage metrics,
-            LongFunction<String> statusPage) {
+            BiFunction<Accounts, Long, String> statusPage) {
         this.config = config;
         this.state = state;
         this.responder = responder;
@@ -123,8 +123,7 @@ public final class Reports {
                 request,
                 buffer,
                 0,
-                reply.json(TopClients.addTo(statusPage.apply(nowNs), accounts, nowNs))
-                        .limit());
+                reply.json(statusPage.apply(accounts, nowNs)).limit());
     }
 
     /** One line each: etcd's errors and alarms, then Stele's own. */

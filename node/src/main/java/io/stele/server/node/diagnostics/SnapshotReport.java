@@ -1,6 +1,6 @@
 package io.stele.server.node.diagnostics;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.gson.stream.JsonWriter;
 import io.stele.server.node.counters.SnapshotTransfers;
 import io.stele.server.node.counters.SnapshotTransfers.Transfer;
 import io.stele.server.node.member.Peers;
@@ -45,19 +45,19 @@ final class SnapshotReport {
         }
     }
 
-    static void write(JsonGenerator out, SnapshotTransfers transfers, Peers peers, long nowNs) throws IOException {
-        out.writeArrayFieldStart("snapshots");
+    static void write(JsonWriter out, SnapshotTransfers transfers, Peers peers, long nowNs) throws IOException {
+        out.name("snapshots").beginArray();
         for (Transfer transfer : transfers.active()) {
-            out.writeStartObject();
-            out.writeStringField("peer", peers.describe(transfer.peerId()));
-            out.writeBooleanField("outgoing", transfer.isOutgoing());
-            out.writeNumberField("bytes", transfer.bytes());
-            out.writeNumberField("bytesMax", transfer.bytesMax());
-            out.writeNumberField("bytesPerSecond", transfer.bytesPerSecond(nowNs));
-            out.writeNumberField("ageMs", transfer.elapsedMs(nowNs));
-            out.writeBooleanField("throttled", transfer.isOutgoing() && transfers.isThrottled());
-            out.writeEndObject();
+            out.beginObject();
+            out.name("peer").value(peers.describe(transfer.peerId()));
+            out.name("outgoing").value(transfer.isOutgoing());
+            out.name("bytes").value(transfer.bytes());
+            out.name("bytesMax").value(transfer.bytesMax());
+            out.name("bytesPerSecond").value(transfer.bytesPerSecond(nowNs));
+            out.name("ageMs").value(transfer.elapsedMs(nowNs));
+            out.name("throttled").value(transfer.isOutgoing() && transfers.isThrottled());
+            out.endObject();
         }
-        out.writeEndArray();
+        out.endArray();
     }
 }

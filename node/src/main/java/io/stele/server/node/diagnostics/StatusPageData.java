@@ -1,7 +1,6 @@
 package io.stele.server.node.diagnostics;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.gson.stream.JsonWriter;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.Version;
 import io.stele.server.node.backup.BackupStatus;
@@ -11,6 +10,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.StateView;
+import io.stele.server.node.usage.Accounts;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -18,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 
 /** The JSON document behind the status page. It holds key names, so only root may request it. */
 final class StatusPageData {
-    private static final JsonFactory JSON = new JsonFactory();
-
     private final ReplicatedLog log;
     private final StateView state;
     private final Peers peers;
@@ -45,93 +43,94 @@ final class StatusPageData {
         this.slowRequests = slowRequests;
     }
 
-    String json(SnapshotTransfers snapshots, BackupStatus backup, long nowNs) {
+    String json(SnapshotTransfers snapshots, BackupStatus backup, Accounts accounts, long nowNs) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
-            out.writeStartObject();
+        try (JsonWriter out = new JsonWriter(text)) {
+            out.beginObject();
             members(out, nowNs);
             traffic(out, nowNs);
             SnapshotReport.write(out, snapshots, peers, nowNs);
             BackupReport.write(out, backup);
             leaderChanges(out, nowNs);
             slowRequests(out, nowNs);
-            out.writeEndObject();
+            TopClients.write(out, accounts, nowNs);
+            out.endObject();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return text.toString();
     }
 
-    private void members(JsonGenerator out, long nowNs) throws IOException {
-        out.writeArrayFieldStart("members");
+    private void members(JsonWriter out, long nowNs) throws IOException {
+        out.name("members").beginArray();
         for (MemberRecord member : state.machine().members().members()) {
             long id = member.memberId();
             PeerVersion version = id == log.status().memberId()
                     ? new PeerVersion(
                             Version.NUMBER, log.level().offered(), log.level().onDisk(), nowNs)
                     : peers.version(id);
-            out.writeStartObject();
-            out.writeStringField("id", Long.toHexString(id));
-            out.writeStringField("name", member.name());
-            out.writeStringField("release", version == null ? "" : version.release());
-            out.writeNumberField("featureLevel", version == null ? 0 : version.offeredLevel());
-            out.writeNumberField("matchIndex", log.status().matchIndex(id));
-            out.writeNumberField("lag", monitor.lag(id));
-            out.writeBooleanField("active", monitor.isActive(id, nowNs));
-            out.writeEndObject();
+            out.beginObject();
+            out.name("id").value(Long.toHexString(id));
+            out.name("name").value(member.name());
+            out.name("release").value(version == null ? "" : version.release());
+            out.name("featureLevel").value(version == null ? 0 : version.offeredLevel());
+            out.name("matchIndex").value(log.status().matchIndex(id));
+            out.name("lag").value(monitor.lag(id));
+            out.name("active").value(monitor.isActive(id, nowNs));
+            out.endObject();
         }
-        out.writeEndArray();
+        out.endArray();
     }
 
-    private void traffic(JsonGenerator out, long nowNs) throws IOException {
-        out.writeObjectFieldStart("requests");
-        out.writeNumberField("reads", stats.readCount());
-        out.writeNumberField("writes", stats.writeCount());
-        out.writeNumberField("errors", stats.errorCount());
-        out.writeEndObject();
-        out.writeObjectFieldStart("stages");
+    private void traffic(JsonWriter out, long nowNs) throws IOException {
+        out.name("requests").beginObject();
+        out.name("reads").value(stats.readCount());
+        out.name("writes").value(stats.writeCount());
+        out.name("errors").value(stats.errorCount());
+        out.endObject();
+        out.name("stages").beginObject();
         for (Stage stage : Stage.values()) {
             StageWindow.Percentiles last = stats.window().read(stage, nowNs);
-            out.writeObjectFieldStart(RequestText.name(stage));
-            out.writeNumberField("p50Ns", last.p50Ns());
-            out.writeNumberField("p99Ns", last.p99Ns());
-            out.writeNumberField("count", last.count());
-            out.writeEndObject();
+            out.name(RequestText.name(stage)).beginObject();
+            out.name("p50Ns").value(last.p50Ns());
+            out.name("p99Ns").value(last.p99Ns());
+            out.name("count").value(last.count());
+            out.endObject();
         }
-        out.writeEndObject();
+        out.endObject();
     }
 
-    private void leaderChanges(JsonGenerator out, long nowNs) throws IOException {
-        out.writeArrayFieldStart("leaderChanges");
+    private void leaderChanges(JsonWriter out, long nowNs) throws IOException {
+        out.name("leaderChanges").beginArray();
         for (LeadershipLog.Change change : leadership.recent()) {
-            out.writeStartObject();
-            out.writeNumberField("ageMs", TimeUnit.NANOSECONDS.toMillis(nowNs - change.atNs()));
-            out.writeNumberField("term", change.term());
-            out.writeStringField("leader", peers.describe(change.leaderId()));
-            out.writeStringField("cause", change.cause());
-            out.writeEndObject();
+            out.beginObject();
+            out.name("ageMs").value(TimeUnit.NANOSECONDS.toMillis(nowNs - change.atNs()));
+            out.name("term").value(change.term());
+            out.name("leader").value(peers.describe(change.leaderId()));
+            out.name("cause").value(change.cause());
+            out.endObject();
         }
-        out.writeEndArray();
+        out.endArray();
     }
 
-    private void slowRequests(JsonGenerator out, long nowNs) throws IOException {
-        out.writeArrayFieldStart("slowRequests");
+    private void slowRequests(JsonWriter out, long nowNs) throws IOException {
+        out.name("slowRequests").beginArray();
         for (SlowRequestLog.SlowRequest slow : slowRequests.recent()) {
-            out.writeStartObject();
-            out.writeNumberField("ageMs", Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNs - slow.endedNs())));
-            out.writeStringField("operation", slow.operation());
-            out.writeStringField("range", slow.range());
-            out.writeNumberField("bytes", slow.bytes());
-            out.writeStringField("client", slow.client());
-            out.writeStringField("outcome", slow.outcome());
-            out.writeNumberField("totalNs", slow.totalNs());
-            out.writeObjectFieldStart("stages");
+            out.beginObject();
+            out.name("ageMs").value(Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNs - slow.endedNs())));
+            out.name("operation").value(slow.operation());
+            out.name("range").value(slow.range());
+            out.name("bytes").value(slow.bytes());
+            out.name("client").value(slow.client());
+            out.name("outcome").value(slow.outcome());
+            out.name("totalNs").value(slow.totalNs());
+            out.name("stages").beginObject();
             for (Stage stage : Stage.values()) {
-                out.writeNumberField(RequestText.name(stage), slow.stages().get(stage));
+                out.name(RequestText.name(stage)).value(slow.stages().get(stage));
             }
-            out.writeEndObject();
-            out.writeEndObject();
+            out.endObject();
+            out.endObject();
         }
-        out.writeEndArray();
+        out.endArray();
     }
 }

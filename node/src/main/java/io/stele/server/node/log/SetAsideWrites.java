@@ -1,5 +1,6 @@
 package io.stele.server.node.log;
 
+import com.google.gson.JsonObject;
 import io.stele.consensus.log.Entry;
 import io.stele.machine.auth.PrincipalEntry;
 import io.stele.storage.file.FileStore;
@@ -116,30 +117,45 @@ public final class SetAsideWrites {
         request.wrap(entry.buffer(), entry.offset(), length);
         StringBuilder out = new StringBuilder();
         for (boolean isInTxn = false; request.next(); isInTxn = true) {
-            String operation = operation(request);
-            if (operation != null) {
-                out.append("{\"index\":" + index + ",\"txn\":" + isInTxn + "," + operation + "}\n");
+            JsonObject line = new JsonObject();
+            line.addProperty("index", index);
+            line.addProperty("txn", isInTxn);
+            switch (request.templateId()) {
+                case PutRequestDecoder.TEMPLATE_ID -> line.add("put", json(new PutView().wrap(request)));
+                case DeleteRangeRequestDecoder.TEMPLATE_ID ->
+                    line.add("delete", json(new KeyRangeView().wrap(request)));
+                default -> {
+                    continue;
+                }
             }
+            out.append(line).append('\n');
         }
         return out.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** As the JSON API takes it; null for a message that changes no key. */
-    private static String operation(MessageSequence message) {
-        if (message.templateId() == PutRequestDecoder.TEMPLATE_ID) {
-            PutView put = new PutView().wrap(message);
-            return "\"put\":{\"key\":" + base64(put.key()) + ",\"value\":" + base64(put.value()) + ",\"lease\":\""
-                    + put.lease() + "\"" + (put.flags().ignoreValue() ? ",\"ignore_value\":true" : "")
-                    + (put.flags().ignoreLease() ? ",\"ignore_lease\":true" : "") + "}";
+    /** As the JSON API takes it. */
+    private static JsonObject json(PutView put) {
+        JsonObject json = new JsonObject();
+        json.addProperty("key", base64(put.key()));
+        json.addProperty("value", base64(put.value()));
+        json.addProperty("lease", Long.toString(put.lease()));
+        if (put.flags().ignoreValue()) {
+            json.addProperty("ignore_value", true);
         }
-        if (message.templateId() == DeleteRangeRequestDecoder.TEMPLATE_ID) {
-            KeyRangeView range = new KeyRangeView().wrap(message);
-            return "\"delete\":{\"key\":" + base64(range.key()) + ",\"range_end\":" + base64(range.rangeEnd()) + "}";
+        if (put.flags().ignoreLease()) {
+            json.addProperty("ignore_lease", true);
         }
-        return null;
+        return json;
+    }
+
+    private static JsonObject json(KeyRangeView range) {
+        JsonObject json = new JsonObject();
+        json.addProperty("key", base64(range.key()));
+        json.addProperty("range_end", base64(range.rangeEnd()));
+        return json;
     }
 
     private static String base64(BytesView view) {
-        return '"' + Base64.getEncoder().encodeToString(view.copy()) + '"';
+        return Base64.getEncoder().encodeToString(view.copy());
     }
 }
