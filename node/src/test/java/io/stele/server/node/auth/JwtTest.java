@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.Key;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.Signature;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,26 @@ class JwtTest {
             assertNull(
                     auth.userOf(parts[0] + "." + base64("{\"username\":\"root\",\"revision\":9}") + "." + parts[2]),
                     method);
+        }
+    }
+
+    @Test
+    void shouldSignAsTheJdkWithEd25519AndRefuseOtherCurves() throws Exception {
+        KeyPair pair = pair("Ed25519", 255);
+        start("EdDSA", null, write("PRIVATE", pair.getPrivate()));
+        String token = auth.rootToken();
+        String signed = token.substring(0, token.lastIndexOf('.'));
+        Signature jdk = Signature.getInstance("Ed25519");
+        jdk.initSign(pair.getPrivate());
+        jdk.update(signed.getBytes(UTF_8));
+        assertEquals(signed + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(jdk.sign()), token);
+        Path publicKey = write("PUBLIC", pair.getPublic());
+        start("EdDSA", publicKey, null);
+        assertEquals("root", auth.userOf(token));
+
+        for (KeyPair other : List.of(pair("Ed25519", 255), pair("Ed448", 448))) {
+            Path privateKey = write("PRIVATE", other.getPrivate());
+            assertThrows(ConfigException.class, () -> start("EdDSA", publicKey, privateKey));
         }
     }
 
