@@ -55,12 +55,12 @@
     <netty.version>4.2.22.Final</netty.version>
     <chronicle-map.version>2026.1</chronicle-map.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jna.version>5.17.0</jna.version>
+    <jna.version>5.19.1</jna.version>
     <jmh.version>1.37</jmh.version>
     <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>3.25.9</protobuf.version><!-- the version that grpc-java brings -->
-    <gson.version>2.14.0</gson.version><!-- the version that grpc-java brings -->
-    <tink.version>1.15.0</tink.version><!-- 1.16 needs protobuf 4 -->
+    <protobuf.version>3.25.9</protobuf.version><!-- the version that grpc-java brings; its generated code also runs on 4 -->
+    <gson.version>2.15.0</gson.version>
+    <tink.version>1.24.0</tink.version>
     <aws.version>2.59.7</aws.version>
     <jsdiff.version>5.1.0</jsdiff.version>
     <uplot.version>1.6.30</uplot.version>
@@ -69,10 +69,10 @@
     <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
-    <micrometer.version>1.15.5</micrometer.version>
-    <slf4j.version>2.0.19</slf4j.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <!-- The highest JIT tier of the slow tests. The quick tests end before the optimizing compiler pays off. -->
     <test.compiler>4</test.compiler>
@@ -126,7 +126,7 @@
       <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-core</artifactId>
-        <version>2026.3</version>
+        <version>2026.5</version>
       </dependency>
       <dependency>
         <groupId>net.openhft</groupId>

@@ -25,10 +25,18 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
+    <!-- This build of Tink has a private copy of protobuf. The other needs the newest protobuf 4 on the class path,
+         where an application that embeds a server has its own version, or jetcd's. -->
     <dependency>
       <groupId>com.google.crypto.tink</groupId>
-      <artifactId>tink</artifactId>
+      <artifactId>tink-android</artifactId>
       <version>${tink.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>androidx.annotation</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- S3 over the JDK's HTTP client, instead of Apache's and a second Netty. -->
     <dependency>

@@ -1,6 +1,7 @@
 <#-- What each library's license asks a binary copy to carry, where its jar lacks it. By group ID. -->
 <#assign notices = {
     "ch.qos.logback": ["Copyright (C) QOS.ch. All rights reserved. Distributed here under licenses/EPL-2.0.txt."],
+    "com.google.crypto.tink": ["Contains Protocol Buffers, Copyright 2008 Google Inc. All rights reserved. (BSD 3-Clause)"],
     "com.google.protobuf": ["Copyright 2008 Google Inc. All rights reserved. (BSD 3-Clause)"],
     "io.grpc": ["Copyright 2014 The gRPC Authors"],
     "io.netty": [

@@ -129,7 +129,8 @@ public final class KeyFile {
         }
     }
 
-    @SuppressWarnings("UnusedException") // the parser's message may quote the keys
+    // The parser's message may quote the keys. An embedding application's older Tink has only the deprecated method.
+    @SuppressWarnings({"UnusedException", "deprecation"})
     private void parse(String json) throws IOException {
         try {
             StreamingAeadConfig.register();
@@ -194,6 +195,7 @@ public final class KeyFile {
                 .withRandomId();
     }
 
+    @SuppressWarnings("deprecation") // as in parse
     private static String serialize(KeysetHandle.Builder builder) throws IOException {
         try {
             StreamingAeadConfig.register();

@@ -63,8 +63,12 @@ public final class MicrometerMetrics {
                 .tags(common)
                 .register(registry);
         Map<Series, Timer> timers = new ConcurrentHashMap<>();
-        Function<Series, Timer> register = series -> registry.timer(
-                "stele.client.requests", common.and("operation", series.operation, "code", series.code.name()));
+        // MeterRegistry.timer(String, Tags) is missing from the Micrometer of Spring Boot 3.
+        Function<Series, Timer> register = series -> Timer.builder("stele.client.requests")
+                .tags(common)
+                .tag("operation", series.operation)
+                .tag("code", series.code.name())
+                .register(registry);
         return context.connectionListener(state -> connected.set(state == ConnectionState.CONNECTED ? 1 : 0))
                 .requestListener(
                         (operation, code, durationNs) -> timers.computeIfAbsent(new Series(operation, code), register)
