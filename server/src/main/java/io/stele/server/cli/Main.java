@@ -127,14 +127,25 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] given) {
-        String[] args = Subcommands.resolve(given, System.getenv());
+        try {
+            System.exit(prepareAndRun(Subcommands.resolve(given, System.getenv())));
+        } catch (RuntimeException | Error e) {
+            if (!isOutOfResources(e)) {
+                throw e;
+            }
+            System.err.println(ErrorLine.of(e.toString(), List.of(given))); // the log may be closed
+            System.exit(OUT_OF_RESOURCES);
+        }
+    }
+
+    private static int prepareAndRun(String[] args) {
         boolean isServer = !Subcommands.isFirst(List.of(args));
         CompletableFuture<Void> prepared =
                 CompletableFuture.runAsync(() -> prepare(isServer), task -> new Thread(task, "stele-set-up").start());
         System.setProperty("picocli.converters.excludes", "java.sql.*"); // no flag needs those classes
         CommandLine commandLine = commandLine(List.of(args));
         prepared.join();
-        System.exit(run(commandLine, args));
+        return run(commandLine, args);
     }
 
     /** Whichever of these comes first opens every jar, so they run beside the thread that reads the flags. */
