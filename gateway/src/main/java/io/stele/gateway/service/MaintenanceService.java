@@ -76,7 +76,7 @@ public final class MaintenanceService {
                 MaintenanceReader::alarms);
     }
 
-    /** Returns at once, because space is reclaimed in the background. As in etcd, the response has no header. */
+    /** Returns at once, because space is reclaimed in the background. */
     private void defragment(DefragmentRequest request, ResponseSink<DefragmentResponse> sink) {
         NodeCalls node = calls.get();
         node.ask(node.writer().defragment(), sink, MaintenanceReader::defragment);
