@@ -10,14 +10,10 @@ import com.nimbusds.jose.JWSSigner;
 import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
-import com.nimbusds.jose.crypto.Ed25519Signer;
-import com.nimbusds.jose.crypto.Ed25519Verifier;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
-import com.nimbusds.jose.jwk.Curve;
-import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
@@ -36,14 +32,11 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
-import java.security.interfaces.EdECKey;
-import java.security.interfaces.EdECPrivateKey;
 import java.security.interfaces.EdECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.text.ParseException;
 import java.util.Arrays;
 import java.util.Date;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -186,29 +179,11 @@ final class JwtKey {
             return new JwtKey(
                     algorithm, secret == null ? null : new ECDSASigner((ECPrivateKey) secret), new ECDSAVerifier(ec));
         }
-        if (key instanceof EdECPublicKey edwards) {
-            return loadEd25519(algorithm, (EdECPrivateKey) secret, edwards);
+        if (key instanceof EdECPublicKey) {
+            Ed25519Jws jws = new Ed25519Jws(secret, key);
+            return new JwtKey(algorithm, secret == null ? null : jws, jws);
         }
         throw new GeneralSecurityException("unsupported key type " + key.getAlgorithm());
-    }
-
-    private static JwtKey loadEd25519(JWSAlgorithm algorithm, EdECPrivateKey secret, EdECPublicKey key)
-            throws GeneralSecurityException, JOSEException {
-        if (!isEd25519(key) || (secret != null && !isEd25519(secret))) {
-            throw new GeneralSecurityException("the key's curve must be Ed25519");
-        }
-        byte[] point = SubjectPublicKeyInfo.getInstance(key.getEncoded())
-                .getPublicKeyData()
-                .getOctets();
-        OctetKeyPair pair = new OctetKeyPair.Builder(Curve.Ed25519, Base64URL.encode(point))
-                .d(secret == null ? null : Base64URL.encode(secret.getBytes().orElseThrow()))
-                .build();
-        return new JwtKey(
-                algorithm, secret == null ? null : new Ed25519Signer(pair), new Ed25519Verifier(pair.toPublicJWK()));
-    }
-
-    private static boolean isEd25519(EdECKey key) {
-        return key.getParams().getName().equals(Curve.Ed25519.getName());
     }
 
     /** A verified token: its principal, its credential or null, and the time of day between which it is valid. */

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.nimbusds.jose.JWSSigner;
+import io.stele.harness.Program;
 import io.stele.machine.AuthRequests;
 import io.stele.server.config.AuthConfig;
 import io.stele.server.config.ConfigException;
@@ -14,6 +16,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
 import io.stele.transport.codec.AuthChange;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Key;
@@ -75,6 +78,32 @@ class JwtTest {
         for (KeyPair other : List.of(pair("Ed25519", 255), pair("Ed448", 448))) {
             Path privateKey = write("PRIVATE", other.getPrivate());
             assertThrows(ConfigException.class, () -> start("EdDSA", publicKey, privateKey));
+        }
+    }
+
+    /** Nimbus has a descriptor, so an application that embeds a server may have it on the module path. */
+    @Test
+    void shouldSignWithEd25519WhenNimbusIsAModule() throws Exception {
+        URL jar = JWSSigner.class.getProtectionDomain().getCodeSource().getLocation();
+        Path key = write("PRIVATE", pair("Ed25519", 255).getPrivate());
+
+        Program.Result result = Program.java(
+                        LoadKey.class.getName(),
+                        "--module-path=" + Path.of(jar.toURI()),
+                        "--add-modules=ALL-MODULE-PATH")
+                .run(key.toString());
+
+        assertEquals(0, result.exitCode(), result.output());
+    }
+
+    /** Loading a key signs and verifies a token. */
+    static final class LoadKey {
+        private LoadKey() {}
+
+        public static void main(String[] arguments) {
+            assertTrue(JWSSigner.class.getModule().isNamed());
+            var config = new AuthConfig.Jwt("EdDSA", null, Path.of(arguments[0]), TimeUnit.MINUTES.toNanos(1));
+            assertTrue(JwtKey.load(config).canSign());
         }
     }
 
