@@ -58,7 +58,7 @@ build_release() (
     rm -rf "$release"
     mkdir "$release"
     git -C "$home" archive "$release_commit" | tar -x -C "$release"
-    cd "$release"
+    cd "$release" || exit
     MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -q -pl "$modules" -am \
         -Dcompiler.analysis=-Xlint:none -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package
     touch built
