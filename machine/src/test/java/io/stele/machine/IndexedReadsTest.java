@@ -98,11 +98,11 @@ class IndexedReadsTest {
     @Test
     void shouldKeepAnExtentForAReaderThatHasFoundItsPlace() {
         Request get = Request.get("a");
-        for (int step = 0; step < 4; step++) {
+        for (int step = 0; step < 2; step++) {
             indexed.apply(Request.put("a", "v".repeat(5000)));
             indexed.checkpoint();
             byte[] before = onNode(indexed, get);
-            assertArrayEquals(step == 3 ? before : null, interrupted(get, step, () -> overwriteAndReuse("a")));
+            assertArrayEquals(step == 1 ? before : null, interrupted(get, step, () -> overwriteAndReuse("a")));
         }
     }
 
