@@ -1,11 +1,17 @@
 package peers;
 
 import com.sun.management.ThreadMXBean;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,6 +28,7 @@ final class Rows {
 
     private static final int SECONDS = Integer.getInteger("seconds", 6);
     private static final int WARM_UP = Integer.getInteger("warmUp", 12);
+    private static final String ROWS = System.getProperty("rows", ".*");
     private static final int IN_FLIGHT = 256;
     private static final PrintStream OUT = System.out;
 
@@ -51,7 +58,7 @@ final class Rows {
     }
 
     /** Prints the rows, and ends the process. A stale get may miss recent writes. */
-    static void measure(Loop put, Loop get, Loop staleGet) throws InterruptedException {
+    static void measure(Loop put, Loop get, Loop staleGet) throws IOException, InterruptedException {
         row("puts", IN_FLIGHT, put, WARM_UP);
         row("gets", IN_FLIGHT, get, WARM_UP);
         row("stale-gets", IN_FLIGHT, staleGet, WARM_UP / 3);
@@ -107,7 +114,10 @@ final class Rows {
         Runtime.getRuntime().halt(1);
     }
 
-    private static void row(String name, int inFlight, Loop loop, int warmUp) throws InterruptedException {
+    private static void row(String name, int inFlight, Loop loop, int warmUp) throws IOException, InterruptedException {
+        if (!name.matches(ROWS)) {
+            return;
+        }
         Histogram latencies = new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
         loop.run(inFlight, System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUp), latencies);
         latencies.reset();
@@ -116,6 +126,7 @@ final class Rows {
                 .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
                 .toList();
         List<ProcessHandle> client = List.of(ProcessHandle.current());
+        Map<Path, Long> threadsUs = threadCpuUs(servers);
         long serversUs = cpuUs(servers);
         long clientUs = cpuUs(client);
         long allocated = allocatedBytes();
@@ -124,7 +135,8 @@ final class Rows {
         double count = latencies.getTotalCount();
         OUT.printf(
                 Locale.ROOT,
-                "%-14s %-14s %8.0f /s  p50 %7.3f ms  p99 %7.2f ms  servers %7.1f us  client %6.1f us  %6.0f B%n",
+                "%-14s %-14s %8.0f /s  p50 %7.3f ms  p99 %7.2f ms  servers %7.1f us  client %6.1f us  %6.0f B"
+                        + "  busiest server thread %6.1f us%n",
                 System.getProperty("name"),
                 name,
                 count * 1e9 / (System.nanoTime() - beginNs),
@@ -132,7 +144,37 @@ final class Rows {
                 latencies.getValueAtPercentile(99) / 1e6,
                 (cpuUs(servers) - serversUs) / count,
                 (cpuUs(client) - clientUs) / count,
-                (allocatedBytes() - allocated) / count);
+                (allocatedBytes() - allocated) / count,
+                largestIncrease(threadsUs, threadCpuUs(servers)) / count);
+    }
+
+    private static long largestIncrease(Map<Path, Long> before, Map<Path, Long> after) {
+        return after.entrySet().stream()
+                .mapToLong(each -> each.getValue() - before.getOrDefault(each.getKey(), 0L))
+                .max()
+                .orElseThrow();
+    }
+
+    /** Leaves out the JVM's compiler threads, for which no request waits. */
+    private static Map<Path, Long> threadCpuUs(List<ProcessHandle> processes) throws IOException {
+        Map<Path, Long> times = new HashMap<>();
+        for (ProcessHandle process : processes) {
+            try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid(), "task"))) {
+                for (Path thread : threads) {
+                    try {
+                        if (!Files.readString(thread.resolve("comm")).contains("Compiler")) {
+                            String fields = Files.readString(thread.resolve("schedstat"));
+                            times.put(thread, Long.parseLong(fields.substring(0, fields.indexOf(' '))) / 1000);
+                        }
+                    } catch (IOException e) {
+                        if (Files.exists(thread)) { // otherwise it has just ended
+                            throw e;
+                        }
+                    }
+                }
+            }
+        }
+        return times;
     }
 
     private static long cpuUs(List<ProcessHandle> processes) {
