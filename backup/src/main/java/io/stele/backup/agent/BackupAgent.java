@@ -236,10 +236,9 @@ public final class BackupAgent {
      */
     private void startSeries(NodeView view) throws IOException {
         boolean mayLink = view.hasWholeLog() || view.relations().contains(Relation.SAME_ENTRY);
-        boolean isFork = choice.needsFork();
-        Point start = isFork ? view.applied() : mayLink ? view.oldest() : view.start();
+        Point start = bookmark.isForked() ? view.applied() : mayLink ? view.oldest() : view.start();
         if (unstarted == null) {
-            unstarted = Series.of(context.store(), context.clusterId(), view.timeMs(), start.index(), nonce++, isFork);
+            unstarted = choice.nameNew(view.timeMs(), start.index(), nonce++);
         }
         Series series = unstarted;
         SeriesTail started = new SeriesTail(series);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,10 +104,21 @@ final class SeriesChoice {
         isIdleMarkChecked = true;
     }
 
-    /** Whether a new series must be a fork: also one that replaces a fork stays apart from the original. */
-    boolean needsFork() {
+    /**
+     * Names a new series. One that replaces a series of a fork belongs to that fork, so that it stays apart from the
+     * original, and the other members can join it. Only its time then tells it from the fork's other series.
+     */
+    Series nameNew(long timeMs, long startIndex, short nonce) {
         Series last = bookmark.series(store);
-        return bookmark.isForked() || (last != null && last.isFork());
+        if (last == null || !last.isFork()) {
+            return Series.of(store, clusterId, timeMs, startIndex, nonce, bookmark.isForked());
+        }
+        for (int seconds = 0; ; seconds++) {
+            Series next = last.at(timeMs + TimeUnit.SECONDS.toMillis(seconds));
+            if (!bookmark.names(next) && !known.containsKey(next.name())) {
+                return next;
+            }
+        }
     }
 
     /** Compares the series with the node. Returns whether a new series has to be started. */

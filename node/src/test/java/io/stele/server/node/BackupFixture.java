@@ -43,6 +43,7 @@ final class BackupFixture {
     final Path root;
     final List<String> warnings = new ArrayList<>();
     SimCluster cluster;
+    String directoryName = "backup";
     boolean isShared = true;
     boolean isFull;
     boolean damagesSnapshots;
@@ -73,7 +74,7 @@ final class BackupFixture {
     }
 
     Path directory() {
-        return root.resolve("backup");
+        return root.resolve(directoryName);
     }
 
     Path directoryOf(String member) {
