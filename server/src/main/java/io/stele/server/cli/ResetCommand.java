@@ -71,10 +71,10 @@ final class ResetCommand implements Callable<Integer> {
         Owner account = SystemdUnit.account(file.path(), host);
         file.convergence(host).system(settings, account); // before the data goes, so that no start bootstraps
         boolean hadData = host.hasData();
+        Path oldData = SetAside.nextIn(host.config().dataDirectory());
         SetAside.all(host.config().dataDirectory(), host.config().optional().walDirectory());
         if (hadData) {
-            file.onChange(
-                    "set the data aside in " + host.config().dataDirectory().resolve("before-restore-N"));
+            file.onChange("set the data aside in " + oldData);
         }
         if (host.directory() != null) {
             Path aside = host.directory().setAside();

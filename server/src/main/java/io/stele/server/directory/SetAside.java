@@ -63,6 +63,15 @@ public final class SetAside {
         restore(dataDirectory, walDirectory, staging -> staging.toFile().mkdir());
     }
 
+    /** The subdirectory into which the present state would be moved. */
+    public static Path nextIn(Path directory) {
+        int number = 1;
+        while (Files.exists(directory.resolve(PREFIX + number))) {
+            number++;
+        }
+        return directory.resolve(PREFIX + number);
+    }
+
     /** Deletes scratch files. It follows no link, because root also runs it in the service's directories. */
     public static void deleteTree(Path path) throws IOException {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -82,11 +91,7 @@ public final class SetAside {
         if (state.isEmpty()) {
             return;
         }
-        int number = 1;
-        while (Files.exists(directory.resolve(PREFIX + number))) {
-            number++;
-        }
-        Path aside = PrivateFiles.createDirectory(directory.resolve(PREFIX + number));
+        Path aside = PrivateFiles.createDirectory(nextIn(directory));
         for (Path entry : state) {
             move(entry, aside);
         }

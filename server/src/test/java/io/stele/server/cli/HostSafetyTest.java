@@ -77,6 +77,17 @@ class HostSafetyTest {
     }
 
     @Test
+    void shouldSayWhereAResetHasPutTheData() throws IOException {
+        create("data/before-restore-1/pages");
+        Path aside = path.resolve("data/before-restore-2");
+
+        String output = run(0, "reset");
+
+        assertTrue(output.contains(aside.toString()), output);
+        assertTrue(Files.exists(aside.resolve("superblock")));
+    }
+
+    @Test
     void shouldDeleteNothingThroughALink() throws IOException {
         Path foreign = create("other/file");
         Files.createSymbolicLink(path.resolve("data/restoring"), foreign.getParent());
