@@ -154,6 +154,7 @@ final class HostRecoveryCommands {
                     cluster.start(file, host, otherCount);
                 } else if (wasRunning) {
                     service.resume();
+                    file.warn("the member was stopped for the restore, and is starting again");
                 }
                 return exitCode;
             }
