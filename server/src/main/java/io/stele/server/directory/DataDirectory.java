@@ -21,6 +21,12 @@ import org.slf4j.LoggerFactory;
 
 /** Opens a data or WAL directory. As in etcd, it may hold unrelated files. */
 public final class DataDirectory {
+    /** Matches the names of all that a member creates in its directories. */
+    public static final String MEMBER_FILES =
+            "(superblock|pages|ballast|lineage|incoming\\d*|separate-wal|owner|set-aside"
+                    + "|backup-series|backup-destination|\\.continue-contact)([-.].*)?|wal[-.].*|before-restore-\\d+"
+                    + "|lock|restoring|network|fixtures|recover-request|\\.trial|\\.warm-up";
+
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
@@ -79,12 +85,14 @@ public final class DataDirectory {
                                     + "', which Stele would delete as a temporary file; move it elsewhere");
                 }
             }
-            if (!others.isEmpty()) {
+            List<String> unrelated =
+                    others.stream().filter(name -> !name.matches(MEMBER_FILES)).toList();
+            if (!unrelated.isEmpty()) {
                 LOG.warn(
                         "ignoring {} unrelated files in {}, such as '{}'",
-                        others.size(),
+                        unrelated.size(),
                         directory,
-                        PrintableText.of(others.get(0)));
+                        PrintableText.of(unrelated.get(0)));
             }
         } catch (IOException e) {
             throw new StorageException(

@@ -3,6 +3,7 @@ package io.stele.server.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.server.config.ConfigText;
+import io.stele.server.directory.DataDirectory;
 import io.stele.storage.wal.Superblock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,11 +29,6 @@ import java.util.stream.Stream;
  * and {@link #credentials} in the member, which also {@linkplain LocalAdmin#publish publishes} its URLs.
  */
 public final class Convergence {
-    private static final String MEMBER_FILES =
-            "(superblock|pages|ballast|lineage|incoming\\d*|separate-wal|owner|set-aside"
-                    + "|backup-series|backup-destination|\\.continue-contact)([-.].*)?|wal[-.].*|before-restore-\\d+"
-                    + "|lock|restoring|network|fixtures|recover-request|\\.trial|\\.warm-up";
-
     /** Gives the service what is its own in a directory. Returns whether anything had another owner. */
     private interface Handover {
         boolean give(Path directory) throws IOException;
@@ -189,7 +185,7 @@ public final class Convergence {
         List<Path> entries = Owner.entries(directory);
         List<Path> own = entries.stream()
                 .filter(entry -> ownDirectories(host).contains(entry)
-                        || entry.getFileName().toString().matches(MEMBER_FILES))
+                        || entry.getFileName().toString().matches(DataDirectory.MEMBER_FILES))
                 .toList();
         boolean isMembers = hasFile(directory, Superblock.NAME)
                 || hasFile(directory, "wal.headers")

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.StorageException;
 import java.io.IOException;
@@ -14,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 final class DataDirectoryTest {
     @TempDir
@@ -52,6 +56,25 @@ final class DataDirectoryTest {
         Path file = Files.createFile(parent.resolve("new_member_envs"));
         DataDirectory.open(parent).close();
         assertTrue(Files.exists(file));
+    }
+
+    @Test
+    void shouldNotCallWhatAResetHasLeftUnrelated() throws IOException {
+        for (String name : List.of("backup-destination", "before-restore-1", "network", "set-aside.diverged", "todo")) {
+            Files.createFile(parent.resolve(name));
+        }
+        Logger logger = (Logger) LoggerFactory.getLogger(DataDirectory.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            DataDirectory.open(parent).close();
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertEquals(
+                List.of("ignoring 1 unrelated files in " + parent + ", such as 'todo'"),
+                log.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }
 
     @Test
