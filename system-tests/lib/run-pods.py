@@ -137,8 +137,10 @@ class Pod:
             if not claim or "deletionTimestamp" in claim["metadata"]:
                 return None
             directory = WORK / "claims" / claim["metadata"]["uid"]
-            (WORK / "volumes" / name).unlink(missing_ok=True)
-            (WORK / "volumes" / name).symlink_to(directory)
+            # Pods that share a claim start at the same time, so each replaces the link in one step.
+            link = WORK / f"{self.uid}.link"
+            link.symlink_to(directory)
+            link.replace(WORK / "volumes" / name)
         directory.mkdir(parents=True, exist_ok=True)
         files = {directory: 0o2775}
         if "secret" in volume:
