@@ -32,6 +32,8 @@ final class Rows {
     private static final int IN_FLIGHT = 256;
     private static final PrintStream OUT = System.out;
 
+    private static boolean hasMeasured;
+
     static {
         ThreadLocalRandom.current().nextBytes(VALUE);
         Arrays.setAll(KEYS, i -> "/key-" + (1_000_000_000 + i));
@@ -65,6 +67,9 @@ final class Rows {
         row("one-put", 1, put, WARM_UP / 3);
         row("one-get", 1, get, WARM_UP / 3);
         row("one-stale-get", 1, staleGet, WARM_UP / 3);
+        if (!hasMeasured) {
+            throw new IllegalArgumentException("no row matches -Drows=" + ROWS);
+        }
         System.exit(0);
     }
 
@@ -118,6 +123,7 @@ final class Rows {
         if (!name.matches(ROWS)) {
             return;
         }
+        hasMeasured = true;
         Histogram latencies = new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
         loop.run(inFlight, System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUp), latencies);
         latencies.reset();
