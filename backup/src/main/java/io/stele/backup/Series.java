@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>A leading zero in INDEX marks a fork: a series that begins a history of its own although it shares a past with
- * older ones. Every release accepts such a name. Later series of that history keep the fork's INDEX and NONCE.
+ * older ones. Every release accepts such a name.
  */
 public record Series(BackupStore store, String name, long clusterId, long startIndex, boolean isFork) {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-\\d{8}T\\d{6}Z-(\\d{1,18})-[0-9a-f]{4}");
@@ -81,19 +81,9 @@ public record Series(BackupStore store, String name, long clusterId, long startI
                 : null;
     }
 
-    /** Names another series of this fork. */
-    public Series at(long timeMs) {
-        return of(store, clusterId, timeMs, startIndex, nonce(), isFork);
-    }
-
-    private short nonce() {
-        return (short) HexFormat.fromHexDigits(name, name.lastIndexOf('-') + 1, name.length());
-    }
-
     /** Whether a fork lies between the two, so that equal states do not make them one history. */
     public boolean isApartFrom(Series other) {
-        boolean isSameFork = startIndex == other.startIndex && nonce() == other.nonce();
-        return !isSameFork && (hasForkedFrom(other) || other.hasForkedFrom(this));
+        return !name.equals(other.name) && (hasForkedFrom(other) || other.hasForkedFrom(this));
     }
 
     private boolean hasForkedFrom(Series other) {

@@ -236,9 +236,10 @@ public final class BackupAgent {
      */
     private void startSeries(NodeView view) throws IOException {
         boolean mayLink = view.hasWholeLog() || view.relations().contains(Relation.SAME_ENTRY);
-        Point start = bookmark.isForked() ? view.applied() : mayLink ? view.oldest() : view.start();
+        boolean isFork = choice.needsFork();
+        Point start = isFork ? view.applied() : mayLink ? view.oldest() : view.start();
         if (unstarted == null) {
-            unstarted = choice.nameNew(view.timeMs(), start.index(), nonce++);
+            unstarted = Series.of(context.store(), context.clusterId(), view.timeMs(), start.index(), nonce++, isFork);
         }
         Series series = unstarted;
         SeriesTail started = new SeriesTail(series);

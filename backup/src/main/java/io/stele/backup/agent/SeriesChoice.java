@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A copy of a member has been in that state too. Once the bookmark has shown it to be a copy, it joins only a series
  * that another member has written in the current term. Otherwise it begins a fork, and from then on the two sides
- * ignore each other's series.
+ * ignore each other's series. A member whose own series is not in the destination needs the same proof to join one that
+ * is apart from it, because its peers' new series are forks too.
  */
 final class SeriesChoice {
     private static final Logger LOG = LoggerFactory.getLogger(SeriesChoice.class);
@@ -71,14 +71,14 @@ final class SeriesChoice {
             return List.of(chosen);
         }
         checkIdleMark();
-        Series own = chosen == null ? bookmark.series(store) : chosen.series;
         List<String> names = store.list("");
         known.keySet().retainAll(names);
+        Series own = chosen == null ? bookmarkedIn(names) : chosen.series;
         List<SeriesTail> tails = new ArrayList<>();
         for (String name : names) {
             Series series = Series.parse(store, name);
             if (series != null && series.clusterId() == clusterId && (own == null || !own.isApartFrom(series))) {
-                SeriesTail tail = known.computeIfAbsent(name, absent -> new SeriesTail(series));
+                SeriesTail tail = tailOf(series);
                 if (hasLog(tail)) {
                     tails.add(tail);
                 }
@@ -88,6 +88,21 @@ final class SeriesChoice {
             leave("its log is gone");
         }
         return tails;
+    }
+
+    /** Null unless the destination has a log of the bookmark's series. */
+    private Series bookmarkedIn(List<String> names) throws IOException {
+        Series last = bookmark.series(store);
+        return last != null && names.contains(last.name()) && hasLog(tailOf(last)) ? last : null;
+    }
+
+    private SeriesTail tailOf(Series series) {
+        return known.computeIfAbsent(series.name(), absent -> new SeriesTail(series));
+    }
+
+    private boolean isApart(SeriesTail tail) {
+        Series last = bookmark.series(store);
+        return last != null && last.isApartFrom(tail.series);
     }
 
     /** Once, before this process writes a mark of its own. */
@@ -104,21 +119,10 @@ final class SeriesChoice {
         isIdleMarkChecked = true;
     }
 
-    /**
-     * Names a new series. One that replaces a series of a fork belongs to that fork, so that it stays apart from the
-     * original, and the other members can join it. Only its time then tells it from the fork's other series.
-     */
-    Series nameNew(long timeMs, long startIndex, short nonce) {
+    /** Whether a new series must be a fork: also one that replaces a fork stays apart from the original. */
+    boolean needsFork() {
         Series last = bookmark.series(store);
-        if (last == null || !last.isFork()) {
-            return Series.of(store, clusterId, timeMs, startIndex, nonce, bookmark.isForked());
-        }
-        for (int seconds = 0; ; seconds++) {
-            Series next = last.at(timeMs + TimeUnit.SECONDS.toMillis(seconds));
-            if (!bookmark.names(next) && !known.containsKey(next.name())) {
-                return next;
-            }
-        }
+        return bookmark.isForked() || (last != null && last.isFork());
     }
 
     /** Compares the series with the node. Returns whether a new series has to be started. */
@@ -143,7 +147,7 @@ final class SeriesChoice {
         for (int i = 0; i < tails.size(); i++) {
             Relation relation = view.relations().get(i);
             long index = tails.get(i).tip().index();
-            if (relation == Relation.AHEAD) {
+            if (relation == Relation.AHEAD && !isApart(tails.get(i))) {
                 furthestAhead = Math.max(furthestAhead, index);
             } else if (isOwnPast(tails.get(i), relation, view)
                     && (best < 0 || index > tails.get(best).tip().index())) {
@@ -156,8 +160,9 @@ final class SeriesChoice {
         aheadIndex = furthestAhead;
         boolean mustWait = furthestAhead >= 0 ? !view.isLeader() || best < 0 : best < 0 && !view.isLeader();
         // A member that was only moved sees its peers continue the series, after they have waited for the leader.
-        boolean awaitsPeers = bookmark.isForked() && view.hasPeers() && best < 0;
-        long waitNs = awaitsPeers ? (view.isLeader() ? 2 : 3) * timeoutNs : timeoutNs;
+        boolean awaitsPeers = (needsFork() || tails.stream().anyMatch(this::isApart)) && view.hasPeers() && best < 0;
+        // Two forks never merge, so the followers take turns.
+        long waitNs = awaitsPeers ? (view.isLeader() ? 2 : 3 + view.rank()) * timeoutNs : timeoutNs;
         if ((mustWait || awaitsPeers) && !wait.hasLasted(waitNs, nowNs)) {
             return false;
         }
@@ -170,7 +175,7 @@ final class SeriesChoice {
     /** One equal entry proves little: two clusters that were bootstrapped alike also have equal entries. */
     private boolean isOwnPast(SeriesTail tail, Relation relation, NodeView view) {
         long index = tail.tip().index();
-        if (bookmark.isForked()) {
+        if (bookmark.isForked() || isApart(tail)) {
             return relation == Relation.SAME
                     && view.hasPeers()
                     && tail.tip().term() == view.applied().term()

@@ -138,6 +138,30 @@ final class BackupKeysAndCopiesTest {
     }
 
     @Test
+    void shouldKeepAnImageOfAForkApartFromTheOriginalsNextSeries() throws IOException {
+        member.retentionMs = MINUTE_MS;
+        backUp();
+        Path bookmark = Files.write(member.dataDirectory.resolve(Bookmark.NAME), new byte[0]);
+        member.restart();
+        member.run(MINUTE_MS);
+        byte[] image = Files.readAllBytes(bookmark);
+        Files.move(member.directory, member.root.resolve("former"));
+        Files.createDirectory(member.directory);
+        member.run(MINUTE_MS);
+        assertTrue(member.isHealthy());
+        List<Path> original = member.files("");
+
+        Files.write(bookmark, image);
+        member.restart();
+        member.write(3, 100);
+        member.run(2 * MINUTE_MS);
+
+        assertTrue(member.files("").containsAll(original), "retention leaves the original alone");
+        String both = member.command("list").out();
+        assertEquals(2, both.lines().filter(line -> line.startsWith("history ")).count(), both);
+    }
+
+    @Test
     void shouldContinueTheSeriesAfterRestarts() throws IOException {
         backUp();
         for (int i = 0; i < 3; i++) {

@@ -280,6 +280,9 @@ public final class BackupFeed implements BackupHooks, BackupSource {
                 tips.stream().map(this::relation).toList(),
                 raft.isLeader(),
                 machine.members().members().size() > 1,
+                machine.members().members().stream()
+                        .filter(member -> member.memberId() < identity.memberId())
+                        .count(),
                 isCurrent,
                 isCurrent && applied.index() >= raft.commitIndex(),
                 applied,
