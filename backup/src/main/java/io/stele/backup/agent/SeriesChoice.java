@@ -175,6 +175,9 @@ final class SeriesChoice {
     /** One equal entry proves little: two clusters that were bootstrapped alike also have equal entries. */
     private boolean isOwnPast(SeriesTail tail, Relation relation, NodeView view) {
         long index = tail.tip().index();
+        if (isApart(tail) && tail.listing().idleFiles().contains(tail.series.idlePath(memberId))) {
+            return false; // this member may be an older image of the one that wrote the mark
+        }
         if (bookmark.isForked() || isApart(tail)) {
             return relation == Relation.SAME
                     && view.hasPeers()

@@ -5,6 +5,7 @@ import static io.stele.server.node.BackupFixture.restore;
 import static io.stele.server.node.BackupFixture.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.backup.agent.Bookmark;
 import io.stele.backup.restore.History;
 import io.stele.backup.restore.Target;
 import io.stele.server.node.SimCluster.Member;
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -61,6 +63,26 @@ final class BackupDestinationChangeTest {
                     cluster.leader().machine().digestLow(),
                     restore(Target.latest(history)).digest());
         }
+    }
+
+    @Test
+    void shouldKeepAnOlderImageOutOfTheSeriesThatItsOriginalHasJoined(@TempDir Path root) throws IOException {
+        backup = new BackupFixture(root);
+        growToThreeMembers(true);
+        Member follower = cluster.follower();
+        Path bookmark = root.resolve("data-" + follower.name).resolve(Bookmark.NAME);
+        byte[] image = Files.readAllBytes(bookmark);
+        Files.move(backup.directory(), root.resolve("former"));
+        Files.createDirectory(backup.directory());
+        cluster.rounds(3000);
+        assertEquals(1, backup.catalog().histories().size());
+
+        follower.stop();
+        Files.write(bookmark, image);
+        follower.start();
+        cluster.rounds(3000);
+
+        assertEquals(2, backup.catalog().histories().size());
     }
 
     private void growToThreeMembers(boolean isRecovered) {
