@@ -108,6 +108,45 @@ final class OldImageTest {
         assertEquals("ok", restored.putNow("c", "1"));
     }
 
+    /** An image with a number that is used again would pass for the current disk. */
+    @Test
+    void shouldNotReuseANumberOfTheBootstrapWhenARolledBackMemberRestarts() {
+        for (int restarts = 0; restarts < 3; restarts++) {
+            try (SimCluster young = new SimCluster(3)) {
+                Member leader = young.leader();
+                assertEquals("ok", leader.putNow("a", "1"));
+                Member emptied = young.follower();
+                young.rounds(200);
+                long used = emptied.node.superblock().incarnation();
+                for (Member peer : young.others(emptied)) {
+                    // As if the member had last reported a number while it was provisional.
+                    Superblock remembered = peer.node.superblock();
+                    remembered.notePeer(emptied.id(), used, remembered.peerBootId(emptied.id()), true);
+                    remembered.saveNotes();
+                    remembered.takeNotes();
+                }
+                leader.kill();
+                emptied.kill();
+                emptied.host.emptyDisk();
+                emptied.start();
+                young.until(
+                        "the rollback is detected", () -> emptied.node.raft().hasVoteFloor());
+                for (int i = 0; i < restarts; i++) {
+                    young.rounds(200);
+                    emptied.killAndStart();
+                }
+                young.rounds(200);
+
+                leader.start();
+                young.until("whole", () -> !emptied.node.raft().hasVoteFloor());
+                young.rounds(200);
+
+                long next = emptied.node.superblock().incarnation();
+                assertTrue(next > used, next + " follows " + used + " after " + restarts + " restarts");
+            }
+        }
+    }
+
     /** With its original flags the first member bootstraps a new cluster, which must stay separate from the old one. */
     @Test
     void shouldNotMistakeTheFirstMembersEmptyDirectoryForTheCluster() {

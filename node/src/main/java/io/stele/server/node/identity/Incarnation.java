@@ -85,9 +85,12 @@ public record Incarnation(long stored, long used) {
     /**
      * Whether a number that a peer told while it was provisional can show that its new process runs on an old disk. A
      * disk that has joined a history since is no older. Its number is lower only if it is from another bootstrap.
+     * A peer that knows of its rollback has reset its number, and needs the old one at each start to rise above it.
+     *
+     * @param peerLostTerm see {@link #countsAnswer}
      */
-    public static boolean isComparableWithProvisional(PeerOrigin peer) {
-        return peer.origin().isProvisional() || peer.isBlank();
+    public static boolean isComparableWithProvisional(PeerOrigin peer, long peerLostTerm) {
+        return peer.origin().isProvisional() || peer.isBlank() || peerLostTerm != 0;
     }
 
     /** The last term in which a rolled-back member may have voted, or acknowledged an entry. */

@@ -320,7 +320,7 @@ public final class IncarnationHandshake {
     private void recordPeer(long memberId, long incarnation, long bootId) {
         PeerOrigin peer = origins.reportOf(memberId);
         boolean isRecordedProcess = bootId == metadata.peerBootId(memberId);
-        if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer)) {
+        if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer, codec.lostTerm())) {
             pastBootstrap.remove(memberId);
         } else if (metadata.wasPeerProvisional(memberId)) {
             pastBootstrap.add(memberId);

@@ -97,7 +97,8 @@ final class Handshakes {
     private static long recalled(Host witness, Host about) {
         boolean isOfBootstrap =
                 (witness.disk.rememberedProvisional & ~witness.disk.rememberedProcesses & 1 << about.id) != 0;
-        return isOfBootstrap && !Incarnation.isComparableWithProvisional(about.reportTo(witness))
+        return isOfBootstrap
+                        && !Incarnation.isComparableWithProvisional(about.reportTo(witness), lostTerm(witness, about))
                 ? 0
                 : witness.disk.remembered[about.id];
     }
