@@ -161,4 +161,16 @@ final class ElectionTimer {
     boolean awaitsWinner(boolean isAskedByOwnCandidate) {
         return wait == Wait.WINNER && elapsed < (isAskedByOwnCandidate ? timeoutTicks() : doubled(baseTicks()));
     }
+
+    /**
+     * Whether this member has just let another pre-candidate go first, after an election that failed. Rivals keep
+     * asking while a member saves its vote and awaits the winner. If it then granted all their pre-votes, they would
+     * begin the next term together, whatever timeouts they have drawn.
+     */
+    boolean awaitsRivalOtherThan(long memberId) {
+        return wait == Wait.RIVAL
+                && votesWithoutLeader > 0
+                && elapsed < baseTicks()
+                && yieldedTo.getLong(yieldedTo.size() - 1) != memberId;
+    }
 }

@@ -82,8 +82,9 @@ final class TermRules {
         boolean preVote = message.type() == MessageType.PRE_VOTE;
         if (preVote
                 && (timer.awaitsWinner(raft.vote() == message.from())
+                        || timer.awaitsRivalOtherThan(message.from())
                         || !raft.outbox().isHardStateDurable())) {
-            return; // a new term would undo the election
+            return; // another candidate would undo the election that is under way
         }
         boolean free = raft.vote() == message.from()
                 || (raft.vote() == 0 && raft.leaderId() == 0)

@@ -5,8 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.TimedCluster.Pace;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What may delay an election, and what must not. */
 final class ElectionTimeoutTest {
@@ -116,6 +122,32 @@ final class ElectionTimeoutTest {
             timed.awaitLeader(15_000);
 
             assertEquals(1, timed.cluster().leader().raft().term());
+        });
+    }
+
+    /** Every running member is needed for a quorum, so both candidates wait for the slow one's pre-vote. */
+    @ParameterizedTest
+    @CsvSource({"4,2700,550", "5,1000,550", "5,2700,100", "7,2700,550"})
+    void shouldNotRepeatASplitVoteBesideASlowVoter(int voters, long syncMs, int roundTripMs) {
+        forSeeds(seed -> {
+            TimedCluster timed = new TimedCluster(voters, seed, new Pace(20 * roundTripMs, 3_000, 0));
+            timed.slowDown(id -> 0, id -> roundTripMs * 500L);
+            timed.awaitLeader(30_000);
+            timed.run(2000);
+            long term = timed.term();
+            long leaderId = timed.killLeader();
+            List<TestMember> others = new ArrayList<>(timed.cluster().members().values());
+            others.removeIf(member -> !member.isUp());
+            Collections.shuffle(others, new Random(seed));
+            others.subList(voters / 2 + 1, others.size()).forEach(member -> member.crash(0));
+            timed.slowDown(id -> id == others.get(2).id() ? syncMs * 1000 : 0, id -> roundTripMs * 500L);
+            for (TestMember candidate : others.subList(0, 2)) {
+                candidate.raft().step(new Message().reset(MessageType.CAMPAIGN_NOW, leaderId, candidate.id(), term));
+            }
+
+            timed.awaitLeader(60_000);
+
+            assertEquals(term + 2, timed.term());
         });
     }
 
