@@ -7,14 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.harness.Tier;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.codec.MemberOperation;
+import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that starts from an old copy of its data directory, or an empty one, has lost votes and entries. */
 final class OldImageTest {
@@ -117,14 +125,7 @@ final class OldImageTest {
                 assertEquals("ok", leader.putNow("a", "1"));
                 Member emptied = young.follower();
                 young.rounds(200);
-                long used = emptied.node.superblock().incarnation();
-                for (Member peer : young.others(emptied)) {
-                    // As if the member had last reported a number while it was provisional.
-                    Superblock remembered = peer.node.superblock();
-                    remembered.notePeer(emptied.id(), used, remembered.peerBootId(emptied.id()), true);
-                    remembered.saveNotes();
-                    remembered.takeNotes();
-                }
+                long used = rememberAsProvisional(young, emptied);
                 leader.kill();
                 emptied.kill();
                 emptied.host.emptyDisk();
@@ -145,6 +146,77 @@ final class OldImageTest {
                 assertTrue(next > used, next + " follows " + used + " after " + restarts + " restarts");
             }
         }
+    }
+
+    /** The peers have restarted, so they withhold the number until they hear from the member. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotReuseANumberOfTheBootstrapWhenHandshakesAreLost(boolean knowsOfRollback) {
+        for (int seed = 0; seed < Tier.count(4, 40); seed++) {
+            try (SimCluster young = new SimCluster(3)) {
+                Member leader = young.leader();
+                assertEquals("ok", leader.putNow("a", "1"));
+                Member emptied = young.follower();
+                Member witness = young.beside(leader, emptied);
+                young.rounds(200);
+                long used = rememberAsProvisional(young, emptied);
+                long oldBootId = witness.node.superblock().peerBootId(emptied.id());
+                leader.kill();
+                emptied.kill();
+                emptied.host.emptyDisk();
+                if (knowsOfRollback) {
+                    emptied.start();
+                    young.until("detected", () -> emptied.node.raft().hasVoteFloor());
+                    young.rounds(300);
+                    long floor = emptied.node.superblock().voteFloorTerm();
+                    leader.start();
+                    young.until("at the floor", () -> witness.node.raft().term() >= floor);
+                    emptied.kill();
+                    young.rounds(300);
+                    leader.kill();
+                }
+                leader.start();
+                witness.killAndStart();
+                young.rounds(500);
+                assertEquals("ok", young.leader().putNow("b", "1"));
+                young.rounds(200);
+                SplittableRandom random = new SplittableRandom(seed);
+
+                emptied.start();
+                loseHandshakes(young, each -> each.incarnation() == 0 || each.knownBootId() == oldBootId);
+                young.rounds(random.nextInt(150));
+                loseHandshakes(young, each -> each.knownBootId() == oldBootId);
+                young.rounds(random.nextInt(300));
+                loseHandshakes(young, each -> false);
+                young.rounds(3000);
+
+                long next = emptied.node.superblock().incarnation();
+                assertTrue(next > used, "seed " + seed + ": " + next + " follows " + used);
+            }
+        }
+    }
+
+    /** As if the member had last reported a number while it was provisional. Returns that number. */
+    private static long rememberAsProvisional(SimCluster young, Member member) {
+        long used = member.node.superblock().incarnation();
+        for (Member peer : young.others(member)) {
+            Superblock remembered = peer.node.superblock();
+            remembered.notePeer(member.id(), used, remembered.peerBootId(member.id()), true);
+            remembered.saveNotes();
+            remembered.takeNotes();
+        }
+        return used;
+    }
+
+    /** Makes these handshakes unreadable. */
+    private static void loseHandshakes(SimCluster young, Predicate<IntroductionDecoder> isLost) {
+        young.garbler = frame -> {
+            MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(frame, 0);
+            if (header.templateId() == IntroductionDecoder.TEMPLATE_ID
+                    && isLost.test(new IntroductionDecoder().wrapAndApplyHeader(frame, 0, header))) {
+                new MessageHeaderEncoder().wrap(frame, 0).blockLength(1);
+            }
+        };
     }
 
     /** With its original flags the first member bootstraps a new cluster, which must stay separate from the old one. */

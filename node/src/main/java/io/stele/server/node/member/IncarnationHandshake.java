@@ -17,6 +17,7 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,8 +64,11 @@ public final class IncarnationHandshake {
     /** The peers that have answered since the incarnation number became due to rise. */
     private final LongHashSet answeredBy = new LongHashSet();
 
-    /** The peers whose last handshake showed that a number from their provisional time says nothing about them. */
-    private final LongHashSet pastBootstrap = new LongHashSet();
+    /**
+     * By member ID, the boot ID of a process that may be judged by a number from the member's provisional time. That
+     * holds until the process ends, because it may catch up before an answer reaches it.
+     */
+    private final Long2ObjectHashMap<Long> comparableBootIds = new Long2ObjectHashMap<>();
 
     private long nextSendNs;
     private long nextRepeatNs;
@@ -122,7 +126,7 @@ public final class IncarnationHandshake {
 
     /** Observes a Raft message, whether or not it is admitted. */
     public void onMessage(Message message) {
-        if (isRiseDue && origins.sharesOrigin(message.from())) {
+        if (isRiseDue && answeredBy.contains(message.from()) && origins.sharesOrigin(message.from())) {
             knowsLeader |= Incarnation.showsLeader(message, raft.term(), metadata.voteFloorTerm());
         }
     }
@@ -314,16 +318,18 @@ public final class IncarnationHandshake {
     /** Whether the peer's current process may be judged by the number that this member remembers. */
     private boolean isComparable(long memberId) {
         return !metadata.wasPeerProvisional(memberId)
-                || (origins.isAdmitted(memberId) && !pastBootstrap.contains(memberId));
+                || (origins.isAdmitted(memberId) && comparableBootIds.containsKey(memberId));
     }
 
     private void recordPeer(long memberId, long incarnation, long bootId) {
         PeerOrigin peer = origins.reportOf(memberId);
         boolean isRecordedProcess = bootId == metadata.peerBootId(memberId);
-        if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer, codec.lostTerm())) {
-            pastBootstrap.remove(memberId);
-        } else if (metadata.wasPeerProvisional(memberId)) {
-            pastBootstrap.add(memberId);
+        Long comparableBootId = comparableBootIds.get(memberId);
+        if (comparableBootId == null || comparableBootId != bootId) {
+            comparableBootIds.remove(memberId);
+            if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer, codec.lostTerm())) {
+                comparableBootIds.put(memberId, Long.valueOf(bootId));
+            }
         }
         if (incarnation > (isComparable(memberId) ? metadata.peerIncarnation(memberId) : 0)) {
             metadata.recordPeer(memberId, incarnation, bootId, peer.origin().isProvisional());
