@@ -285,7 +285,7 @@ final class PeerTraffic implements PeerHandler {
     public void onPeerRestarted(long memberId) {
         LOG.info("member {} connected", peers.describe(memberId));
         peers.onPeerRestarted(memberId);
-        origins.onPeerRestarted(memberId);
+        handshake.onPeerRestarted(memberId);
         sender.onPeerRestarted(memberId);
         pipeline.onPeerStopped(memberId);
         snapshots.onPeerRestarted(memberId);

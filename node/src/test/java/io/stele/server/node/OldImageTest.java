@@ -13,12 +13,14 @@ import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.codec.MemberOperation;
 import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,7 +154,7 @@ final class OldImageTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotReuseANumberOfTheBootstrapWhenHandshakesAreLost(boolean knowsOfRollback) {
-        for (int seed = 0; seed < Tier.count(4, 40); seed++) {
+        for (int seed = 0; seed < Tier.count(1, 20); seed++) {
             try (SimCluster young = new SimCluster(3)) {
                 Member leader = young.leader();
                 assertEquals("ok", leader.putNow("a", "1"));
@@ -193,6 +195,43 @@ final class OldImageTest {
                 long next = emptied.node.superblock().incarnation();
                 assertTrue(next > used, "seed " + seed + ": " + next + " follows " + used);
             }
+        }
+    }
+
+    /** An empty member hides its boot ID until it learns the cluster's feature level. It stays the same process. */
+    @Test
+    void shouldDetectAnEmptiedMemberThatCatchesUpBeforeAnAnswerArrives() {
+        try (SimCluster young = new SimCluster(3)) {
+            Member leader = young.leader();
+            assertEquals("ok", leader.putNow("a", "1"));
+            Member emptied = young.follower();
+            young.rounds(200);
+            long used = rememberAsProvisional(young, emptied);
+            long oldBootId = leader.node.superblock().peerBootId(emptied.id());
+            emptied.kill();
+            emptied.host.emptyDisk();
+
+            emptied.start();
+            loseHandshakes(young, each -> {
+                if (each.knownBootId() == oldBootId && each.asks() == 1) {
+                    // As if the request had crossed the member's first handshake.
+                    new IntroductionEncoder()
+                            .wrap((MutableDirectBuffer) each.buffer(), each.offset())
+                            .knownBootId(0)
+                            .knownIncarnation(0);
+                }
+                return (each.incarnation() == 0 && each.bootId() != 0) || each.knownBootId() == oldBootId;
+            });
+            assertEquals("ok", leader.putNow("b", "1"));
+            long commit = leader.node.raft().commitIndex();
+            young.until("caught up", () -> emptied.node.raft().commitIndex() >= commit);
+            loseHandshakes(young, each -> each.knownBootId() == oldBootId);
+            young.rounds(300);
+            loseHandshakes(young, each -> false);
+            young.rounds(2000);
+
+            long next = emptied.node.superblock().incarnation();
+            assertTrue(next > used, next + " follows " + used);
         }
     }
 

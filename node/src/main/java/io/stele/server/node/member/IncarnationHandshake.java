@@ -17,7 +17,6 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,10 +64,10 @@ public final class IncarnationHandshake {
     private final LongHashSet answeredBy = new LongHashSet();
 
     /**
-     * By member ID, the boot ID of a process that may be judged by a number from the member's provisional time. That
-     * holds until the process ends, because it may catch up before an answer reaches it.
+     * The peers whose current process may be judged by a number from their provisional time. That holds
+     * until the process ends, because it may catch up before an answer reaches it.
      */
-    private final Long2ObjectHashMap<Long> comparableBootIds = new Long2ObjectHashMap<>();
+    private final LongHashSet comparable = new LongHashSet();
 
     private long nextSendNs;
     private long nextRepeatNs;
@@ -131,6 +130,12 @@ public final class IncarnationHandshake {
         }
     }
 
+    /** The new process may have another disk. */
+    public void onPeerRestarted(long memberId) {
+        origins.onPeerRestarted(memberId);
+        comparable.remove(memberId);
+    }
+
     public int doWork(long nowNs) {
         if (isRiseDue) {
             raiseIncarnation(nowNs);
@@ -163,7 +168,7 @@ public final class IncarnationHandshake {
         // Until it hears from this process, a provisional peer encrypts its frames with the previous one's keys.
         for (int i = 0; i < provisionalPeers.count(); i++) {
             long memberId = provisionalPeers.memberId(i);
-            if (repeats || peers.version(memberId) == null) {
+            if (repeats || peers.version(memberId) == null || (isRiseDue && !answeredBy.contains(memberId))) {
                 sendHandshake(memberId, true);
             }
         }
@@ -229,7 +234,7 @@ public final class IncarnationHandshake {
     /** If a silent leader's process has ended, its host rejects this datagram and the election starts early. */
     public void probeSilentLeader() {
         if (raft.leaderSilentTicks() > NodeConfig.TICKS_PER_HEARTBEAT) {
-            sendHandshake(raft.leaderId(), false);
+            sendHandshake(raft.leaderId(), true); // any other handshake would count as an answer
         }
     }
 
@@ -318,18 +323,14 @@ public final class IncarnationHandshake {
     /** Whether the peer's current process may be judged by the number that this member remembers. */
     private boolean isComparable(long memberId) {
         return !metadata.wasPeerProvisional(memberId)
-                || (origins.isAdmitted(memberId) && comparableBootIds.containsKey(memberId));
+                || (origins.isAdmitted(memberId) && comparable.contains(memberId));
     }
 
     private void recordPeer(long memberId, long incarnation, long bootId) {
         PeerOrigin peer = origins.reportOf(memberId);
         boolean isRecordedProcess = bootId == metadata.peerBootId(memberId);
-        Long comparableBootId = comparableBootIds.get(memberId);
-        if (comparableBootId == null || comparableBootId != bootId) {
-            comparableBootIds.remove(memberId);
-            if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer, codec.lostTerm())) {
-                comparableBootIds.put(memberId, Long.valueOf(bootId));
-            }
+        if (isRecordedProcess || Incarnation.isComparableWithProvisional(peer, codec.lostTerm())) {
+            comparable.add(memberId);
         }
         if (incarnation > (isComparable(memberId) ? metadata.peerIncarnation(memberId) : 0)) {
             metadata.recordPeer(memberId, incarnation, bootId, peer.origin().isProvisional());

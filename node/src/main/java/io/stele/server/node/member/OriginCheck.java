@@ -96,8 +96,7 @@ public final class OriginCheck {
         refuse(memberId, nowNs);
     }
 
-    /** The new process may have another disk. */
-    public void onPeerRestarted(long memberId) {
+    void onPeerRestarted(long memberId) {
         reports.remove(memberId);
         contradicting.remove(memberId);
     }
