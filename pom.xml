@@ -17,27 +17,27 @@
 
   <!-- The arrows between modules (ARCHITECTURE.md) are the dependencies in these modules' POMs. -->
   <modules>
-    <module>harness</module>
-    <module>membership</module>
+    <module>system-tests/harness</module>
+    <module>consensus/membership</module>
     <module>consensus</module>
     <module>storage</module>
     <module>index</module>
-    <module>protocol</module>
+    <module>transport/protocol</module>
     <module>transport</module>
-    <module>machine</module>
-    <module>backup</module>
-    <module>settings</module>
-    <module>node</module>
-    <module>server</module>
+    <module>server/state-machine</module>
+    <module>server/backup</module>
+    <module>server/settings</module>
+    <module>server/node</module>
+    <module>server/process</module>
     <module>client</module>
     <module>integrations/client-etcd</module>
-    <module>ctl</module>
+    <module>client/ctl</module>
     <module>integrations/testkit</module>
-    <module>gateway</module>
+    <module>server/gateway</module>
     <module>integrations/testkit-process</module>
     <module>integrations/spring-boot-starter</module>
     <module>integrations/bom</module>
-    <module>simulator</module>
+    <module>system-tests/simulator</module>
     <module>perf</module>
     <module>system-tests</module>
     <module>system-tests/jetcd</module>

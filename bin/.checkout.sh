@@ -6,20 +6,23 @@
 #
 #   STELE_NO_BUILD=1    set by the user: use the existing jars, even if they are outdated
 
-stele_modules=(harness membership consensus storage index protocol transport machine backup settings node server
-    client integrations/client-etcd ctl gateway simulator perf)
+# The modules that the commands run, as NAME=DIRECTORY. A module's jar is stele-NAME.
+stele_modules=(harness=system-tests/harness membership=consensus/membership consensus=consensus storage=storage
+    index=index protocol=transport/protocol transport=transport machine=server/state-machine backup=server/backup
+    settings=server/settings node=server/node server=server/process gateway=server/gateway client=client
+    client-etcd=integrations/client-etcd ctl=client/ctl simulator=system-tests/simulator perf=perf)
 
 # Prints why the module must be built, or nothing if it is up to date.
 stele_stale() {
-    local module=$1 classpath=$stele_root/$1/target/classpath.txt other
+    local module=$1 classpath=$stele_target/classpath.txt other
     [[ -s $classpath ]] || { echo "first run"; return; }
     if [[ ${STELE_NO_BUILD:-} == 1 ]]; then return; fi
     local jars inputs=("$stele_root/pom.xml")
     jars=$(<"$classpath")
     if [[ $jars == *stele-* && $jars != *"$stele_root/"* ]]; then echo "moved"; return; fi
     for other in "${stele_modules[@]}"; do
-        if [[ $other == "$module" || $jars == *"/stele-${other##*/}-"* ]]; then
-            inputs+=("$stele_root/$other"/{pom.xml,src/main,src/sim})
+        if [[ ${other%=*} == "$module" || $jars == *"/stele-${other%=*}-"* ]]; then
+            inputs+=("$stele_root/${other#*=}"/{pom.xml,src/main,src/sim})
         fi
     done
     if [[ -n $(find "${inputs[@]}" -newer "$classpath" -print -quit 2>/dev/null) ]]; then echo "sources changed"; fi
@@ -51,31 +54,34 @@ stele_build() {
         echo "stele: building ($reason)…" >&2
         # Maven overwrites jars in place. Replace each by a copy first, so that a running node keeps the old file.
         local jar
-        for jar in "$stele_root"/{,integrations/}*/target/stele-*.jar; do
+        for jar in "$stele_root"/{,*/}*/target/stele-*.jar; do
             if [[ -f $jar ]]; then cp -p "$jar" "$jar.new" && mv -f "$jar.new" "$jar"; fi
         done
         # The server's first user needs stelectl next, and a second Maven run costs more than compiling it now.
-        local projects=${module/gateway/gateway,ctl} log=$stele_root/target/build.log
+        local projects=:stele-${module/gateway/gateway,:stele-ctl} log=$stele_root/target/build.log
         # Maven inherits the lock, and keeps it if this shell is killed.
         (cd "$stele_root" && mvn -B -Pquick -pl "$projects" -am package) 2>&1 </dev/null | tee "$log" |
             stele_show_progress || { tail -n 40 "$log" >&2; stele_die "the build failed: see $log"; }
         # These classes were compiled without static analysis, so mvn verify must not take them as up to date.
-        rm -rf "$stele_root"/{,integrations/}*/target/maven-status
+        rm -rf "$stele_root"/{,*/}*/target/maven-status
     fi
     exec 9>&-
 }
 
 # Builds the module if necessary. Sets the same variables as stele_use_package.
 stele_use_checkout() {
-    local module=$1 main=$2 target=$stele_root/$1/target jar other found=
+    local module=$1 main=$2 stele_target jar other found=
+    for other in "${stele_modules[@]}"; do
+        if [[ ${other%=*} == "$module" ]]; then stele_target=$stele_root/${other#*=}/target; fi
+    done
     stele_build "$module"
-    for jar in "$target/stele-$module"-*.jar; do
+    for jar in "$stele_target/stele-$module"-*.jar; do
         if [[ -f $jar && $jar != *-tests.jar ]]; then found=$jar; fi
     done
     [[ -n $found ]] || stele_die "no jar of module $module: run mvn package"
-    stele_classpath=$found:$(<"$target/classpath.txt")
-    stele_archive=$target/cds/${main##*.}-$stele_java_version.jsa
+    stele_classpath=$found:$(<"$stele_target/classpath.txt")
+    stele_archive=$stele_target/cds/${main##*.}-$stele_java_version.jsa
     for other in "${stele_modules[@]}"; do
-        if [[ $stele_root/$other/target/classpath.txt -nt $stele_archive ]]; then stele_discard_archive; fi
+        if [[ $stele_root/${other#*=}/target/classpath.txt -nt $stele_archive ]]; then stele_discard_archive; fi
     done
 }

@@ -109,12 +109,12 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../gateway/target/gateway-jars.txt</source>
+      <source>${project.basedir}/../server/gateway/target/gateway-jars.txt</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../ctl/target/ctl-jars.txt</source>
+      <source>${project.basedir}/../client/ctl/target/ctl-jars.txt</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>

@@ -9,8 +9,8 @@ if [[ -n ${JAVA_HOME:-} ]]; then PATH=$JAVA_HOME/bin:$PATH; fi
 
 # class_path CHECKOUT MODULE: the module's jar and its dependencies.
 class_path() {
-    local folder=$1/$2
-    if [[ -d $1/integrations/$2 ]]; then folder=$1/integrations/$2; fi
+    local folder
+    folder=$(module_directory "$1" "$2")
     local jars=("$folder/target/stele-$2"-*.jar)
     printf '%s:' "${jars[-1]}" # the jar of an earlier version may still be there
     cat "$folder/target/classpath.txt"
@@ -25,7 +25,7 @@ fail_usage() {
 
 release=
 if [[ $# == 2 && $1 == --release ]]; then
-    [[ -s $2/gateway/target/classpath.txt ]] || fail_usage "$2 is not a built checkout of Stele"
+    [[ -s $(module_directory "$2" gateway)/target/classpath.txt ]] || fail_usage "$2 is not a built checkout of Stele"
     release=$(readlink -f "$2")
     version=$(sed -n '/<version>/{s/.*<version>\([0-9.]*\).*/\1/p;q}' "$release/pom.xml")
 elif (($# <= 1)); then

@@ -38,6 +38,16 @@ export no_proxy=127.0.0.1,localhost${no_proxy:+,$no_proxy}
 # A benchmark sets keep_warm_up before it sources the library.
 if [[ -z ${keep_warm_up:-} ]]; then export STELE_WARM_UP_TIMEOUT=${STELE_WARM_UP_TIMEOUT:-0}; fi
 
+# module_directory CHECKOUT NAME: the directory of that name with a POM, in the layout of any release
+module_directory() {
+    local directory
+    for directory in "$1/$2" "$1"/*/"$2"; do
+        if [[ -f $directory/pom.xml ]]; then echo "$directory" && return; fi
+    done
+    echo "${0##*/}: $1 has no module $2" >&2
+    return 1
+}
+
 # ---- processes
 
 declare -A pid=()

@@ -19,7 +19,7 @@ final class PackagedServer {
 
     static Program program() throws IOException {
         Path home = Path.of(System.getProperty("stele.checkout"));
-        Path target = home.resolve("gateway/target");
+        Path target = home.resolve("server/gateway/target");
         Path jar = target.resolve("stele-gateway-" + System.getProperty("stele.version") + ".jar");
         String classPath = jar + File.pathSeparator + Files.readString(target.resolve("classpath.txt"));
         return Program.java(home, classPath, Program.SERVER_MAIN);

@@ -1,0 +1,15 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.stele</groupId>
+    <artifactId>stele-parent</artifactId>
+    <version>0.7.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>stele-harness</artifactId>
+  <description>Starts the child processes of tests and benchmarks, and sizes the searches of each test tier</description>
+
+</project>

@@ -1,0 +1,294 @@
+package io.stele.simulator.recipes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Puts each fault that a release has had back into the client's source. The simulation must find every one. */
+@Tag("slow")
+final class PlantedRecipeFaultsTest {
+    private static final Path SOURCES = Path.of("../../client/src/main/java/io/stele/client");
+    private static final Path ETCD_SOURCES = Path.of("../../integrations/client-etcd/src/main/java/io/stele/client");
+    private static final int SEEDS_MAX = 1000;
+
+    /** Replaces a text in a file. Every tenth seed runs, because the last digit selects the workload. */
+    record Fault(String name, int firstSeed, String file, String text, String replacement) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @SuppressWarnings("checkstyle:MethodLength") // a table
+    static List<Fault> faults() {
+        String claim = "recipes/Claim.java";
+        return List.of(
+                new Fault(
+                        "a call that gives up deletes the key of another call",
+                        0,
+                        claim,
+                        "if (!shares.isEmpty() && !endsAll && released == null)",
+                        "if (shares.remove(share))"),
+                new Fault(
+                        "a holder does not notice that its key was deleted",
+                        0,
+                        claim,
+                        "watchKey(modRevision + 1);",
+                        ""),
+                new Fault(
+                        "release() returns true for a key that had gone",
+                        0,
+                        "recipes/DistributedLock.java",
+                        "return wasValid && resultOf(released);",
+                        "return wasValid;"),
+                new Fault(
+                        "a downgrade waits for its own write lock",
+                        3,
+                        "recipes/ReadWriteLock.java",
+                        "Share write = session.claims.shareIfHeld(writeKey); return write == null ? otherWriters",
+                        "Share write = null; return write == null"
+                                + " ? new WaitQueue(session.client(), otherWriters.prefix())"),
+                new Fault(
+                        "the next acquisition adopts a key that is being released",
+                        0,
+                        "recipes/SessionClaims.java",
+                        "key, value, earlier.over)",
+                        "key, value, NONE.over)"),
+                new Fault(
+                        "a timed-out put arrives after its withdrawal and leaves a key",
+                        0,
+                        claim,
+                        "create(lease.leaseId())",
+                        "create((lease() == null ? lease : lease()).leaseId())"),
+                new Fault(
+                        "a put of unknown outcome is not withdrawn",
+                        4,
+                        claim,
+                        "removal = lease.revocation();",
+                        "removal = Cleanup.done(client, null);"),
+                new Fault(
+                        "a failed release is not repeated",
+                        0,
+                        claim,
+                        "this::delete, this::mayRetry",
+                        "this::delete, failure -> false"),
+                new Fault(
+                        "a late release deletes the next acquisition's key",
+                        0,
+                        claim,
+                        "new ArrayList<>(List.of(isOwned()))",
+                        "new ArrayList<>()"),
+                new Fault(
+                        "a timed-out proclamation overwrites a later one",
+                        1,
+                        claim,
+                        ", Compare.modRevision(key, CompareResult.EQUAL, modRevision)",
+                        ""),
+                new Fault(
+                        "a late release lowers a barrier that was raised again",
+                        7,
+                        "recipes/Cleanup.java",
+                        "Compare.createRevision(key, CompareResult.EQUAL, revision)",
+                        ""),
+                new Fault(
+                        "a timed-out put overwrites the caller's later put",
+                        8,
+                        "DedupSessions.java",
+                        "context.isExactlyOnce()",
+                        "context.isCluster()"),
+                new Fault(
+                        "a timed call waits for its request's timeout",
+                        0,
+                        "recipes/Acquisition.java",
+                        "timeoutNs + GRACE_NS), this::giveUp)",
+                        "timeoutNs + GRACE_NS), this::stopWaiting)"),
+                new Fault(
+                        "a closing client leaves its waiters' keys",
+                        0,
+                        "Releases.java",
+                        "isWorthWaiting.getAsBoolean()",
+                        "!isClosing"),
+                new Fault(
+                        "a closing client still acquires",
+                        4,
+                        "recipes/Failures.java",
+                        "if (client.isClosed())",
+                        "if (client == null)"),
+                new Fault(
+                        "a call that gives up uses an attempt",
+                        9,
+                        "recipes/ReservedItem.java",
+                        "Op.put(keys.unseen(item), Bytes.EMPTY)",
+                        ""),
+                // This one is rare, so its search begins at a seed that has found it.
+                new Fault(
+                        "a late creation brings back a released key",
+                        5158,
+                        claim,
+                        "wanted == null && isCreationRepeated && request.isOnOwnLease()",
+                        "false"),
+                new Fault("a restore goes unnoticed", 0, "History.java", "onRestore.run();", ""));
+    }
+
+    /** Each of these removes one safeguard against what etcd and its proxies may do. */
+    @SuppressWarnings("checkstyle:MethodLength") // a table
+    static List<Fault> etcdFaults() {
+        return List.of(
+                new Fault(
+                        "a creation gets another's response",
+                        5,
+                        "etcd/WatchStream.java",
+                        "creating.remove();",
+                        "creating.removeLast();"),
+                new Fault("the proxy coalesces watches", 5, "etcd/WatchStream.java", "link.random.getAsLong()", "0"),
+                new Fault(
+                        "a made-up header is believed",
+                        0,
+                        "etcd/Watches.java",
+                        "header.getClusterId() == 0",
+                        "header == null"),
+                new Fault(
+                        "a lagging member looks like a restore",
+                        0,
+                        "etcd/LeaseCalls.java",
+                        "Math.max(revision, header.getRevision())",
+                        "header.getRevision()"),
+                new Fault(
+                        "an error keeps the proxy's code",
+                        0,
+                        "etcd/Failure.java",
+                        "status.getCode() == Status.Code.UNKNOWN",
+                        "text.isEmpty()"),
+                new Fault(
+                        "a write fails at a GOAWAY",
+                        5,
+                        "etcd/Failure.java",
+                        "UNPROCESSED.matcher(text).lookingAt()",
+                        "text.isEmpty()"),
+                new Fault(
+                        "a fenced write is not repeated",
+                        0,
+                        "recipes/FencedWrite.java",
+                        ".exceptionallyCompose(fenced::repeat)",
+                        ""),
+                new Fault(
+                        "a repeated transaction takes its own write for a conflict",
+                        5,
+                        "recipes/FencedWrite.java",
+                        "copy.isRepeated && !result.succeeded()",
+                        "result == null"),
+                new Fault(
+                        "a repeated acknowledgement returns false",
+                        9,
+                        "recipes/Claim.java",
+                        "isRepeated && wasSettled(result)",
+                        "false"),
+                new Fault(
+                        "concurrent puts lose their order",
+                        9,
+                        "recipes/WorkQueue.java",
+                        "Math::max",
+                        "(own, other) -> own"),
+                new Fault(
+                        "an item is not put back",
+                        9,
+                        "recipes/QueueTaker.java",
+                        "attempt.onUndo(() -> putBack(round.item));",
+                        ""),
+                new Fault("a reservation ignores another", 9, "recipes/QueueReserver.java", "keys.isFree(wanted)", ""));
+    }
+
+    @ParameterizedTest
+    @MethodSource("faults")
+    void shouldFindTheFault(Fault fault, @TempDir Path directory) throws Exception {
+        find(fault, "STELE", directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("etcdFaults")
+    void shouldFindTheFaultOnEtcd(Fault fault, @TempDir Path directory) throws Exception {
+        find(fault, "ETCD", directory);
+    }
+
+    private static void find(Fault fault, String contract, Path directory) throws Exception {
+        compile(fault, directory);
+        LongUnaryOperator simulation = (LongUnaryOperator) new FaultyClient(directory)
+                .loadClass(RecipeSimulation.class.getName())
+                .getConstructor(String.class)
+                .newInstance(contract);
+        for (long seed = fault.firstSeed; seed < fault.firstSeed + 10L * SEEDS_MAX; seed += 10) {
+            try {
+                var unused = simulation.applyAsLong(seed);
+            } catch (AssertionError found) {
+                var unusedHash = new RecipeSimulation(contract).applyAsLong(seed); // the fault is the cause
+                System.err.append(fault.name + ": seed " + seed + ": " + found.getMessage() + "\n");
+                return;
+            }
+        }
+        fail("no seed found it");
+    }
+
+    /** The text may be wrapped in any way. */
+    private static void compile(Fault fault, Path directory) throws IOException {
+        Path original = (fault.file.startsWith("etcd/") ? ETCD_SOURCES : SOURCES).resolve(fault.file);
+        String source = Files.readString(original);
+        var text = Pattern.compile(Pattern.quote(fault.text).replace(" ", "\\E\\s*\\Q"))
+                .matcher(source);
+        assertTrue(text.find(), fault.file + " no longer contains " + fault.text);
+        Path changed = directory.resolve(original.getFileName());
+        Files.writeString(changed, text.replaceAll(fault.replacement));
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        String[] arguments = {
+            "-proc:none", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"), changed.toString()
+        };
+        assertEquals(
+                0, ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments), errors.toString(UTF_8));
+    }
+
+    /** Loads the client and the simulation anew, and prefers the classes in a directory. */
+    private static final class FaultyClient extends ClassLoader {
+        private final Path directory;
+
+        FaultyClient(Path directory) {
+            super(PlantedRecipeFaultsTest.class.getClassLoader());
+            this.directory = directory;
+        }
+
+        @Override
+        protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (!name.startsWith("io.stele.client.") && !name.startsWith("io.stele.simulator.recipes.")) {
+                return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            if (loaded != null) {
+                return loaded;
+            }
+            String file = name.replace('.', '/') + ".class";
+            Path changed = directory.resolve(file);
+            try (InputStream in = Files.exists(changed) ? Files.newInputStream(changed) : getResourceAsStream(file)) {
+                if (in == null) {
+                    throw new ClassNotFoundException(name);
+                }
+                byte[] bytes = in.readAllBytes();
+                return defineClass(name, bytes, 0, bytes.length);
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name, e);
+            }
+        }
+    }
+}
