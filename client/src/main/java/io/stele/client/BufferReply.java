@@ -34,7 +34,7 @@ public final class BufferReply {
     BufferReply wrap(Request request) {
         memberId = request.identity.memberId();
         messages.first(request.frames(), 0, request.framesLength());
-        revision = Session.revision(request.frames(), 0);
+        revision = MemberConnection.revision(request.frames(), 0);
         succeeded = true;
         resultsLeft = 0;
         beginResult();

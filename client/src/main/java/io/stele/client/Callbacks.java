@@ -151,7 +151,7 @@ final class Callbacks implements Executor {
     }
 
     void onFinished(Request request, SteleException failure) {
-        if (requestListeners.isEmpty() || request.isProbe) {
+        if (requestListeners.isEmpty() || request.isUnreported) {
             return;
         }
         ErrorCode code = failure == null ? ErrorCode.OK : failure.code();

@@ -58,6 +58,8 @@ final class Capacity {
     }
 
     private boolean admits(long now, boolean hasPriority) {
-        return hasPriority ? now / ONE < countMax + Session.RENEWALS_MAX : now / ONE < countMax && now % ONE < bytesMax;
+        return hasPriority
+                ? now / ONE < countMax + MemberConnection.RENEWALS_MAX
+                : now / ONE < countMax && now % ONE < bytesMax;
     }
 }

@@ -19,7 +19,7 @@ import org.agrona.DirectBuffer;
  *        '-- closed &lt;---'          a replacement can be dialled while the current one is still in use
  * </pre>
  */
-final class ConnectionSlot implements SessionOwner {
+final class ConnectionSlot implements ConnectionOwner {
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -49,8 +49,8 @@ final class ConnectionSlot implements SessionOwner {
     private boolean hasConnected;
     private boolean isClosed;
 
-    /** The session with a leader lookup in progress, or null. */
-    private Session lookupSession;
+    /** The connection with a leader lookup in progress, or null. */
+    private MemberConnection lookupConnection;
 
     /** Whether another leader lookup is scheduled, because this connection is not to the leader. */
     private boolean isFollowing;
@@ -58,14 +58,14 @@ final class ConnectionSlot implements SessionOwner {
     private int slowDialCount;
     private volatile long termSeen;
 
-    /** The session whose server is shutting down, or null. It is used until there is another. */
-    private volatile Session leaving;
+    /** The connection whose server is shutting down, or null. It is used until there is another. */
+    private volatile MemberConnection leaving;
 
-    /** The session being dialled, or null. */
-    private Session dialled;
+    /** The connection being dialled, or null. */
+    private MemberConnection dialled;
 
-    /** The session for new requests; null while there is no connection. */
-    private volatile Session session;
+    /** The connection for new requests; null while there is no connection. */
+    private volatile MemberConnection connection;
 
     ConnectionSlot(SteleClient client, ClientContext context, Connector connector, Endpoints endpoints, int index) {
         this.client = client;
@@ -78,18 +78,18 @@ final class ConnectionSlot implements SessionOwner {
                 : null;
     }
 
-    /** Sends a call on the slot's session, or a read to any member. Returns a {@link SendResult}. */
-    int send(Request request, Session current) {
+    /** Sends a call on the slot's connection, or a read to any member. Returns a {@link SendResult}. */
+    int send(Request request, MemberConnection current) {
         boolean isSpread = reads != null && request.isPointRead && current.supportsProbes() && reads.offer(request);
         return isSpread ? SendResult.QUEUED : current.send(request, request, 0);
     }
 
-    Session newSession(SessionOwner owner, Endpoint endpoint) {
-        return new Session(this, owner, endpoint, context.inFlightMax, context.requestTimeoutNs);
+    MemberConnection newConnection(ConnectionOwner owner, Endpoint endpoint) {
+        return new MemberConnection(this, owner, endpoint, context.inFlightMax, context.requestTimeoutNs);
     }
 
-    Session session() {
-        return session;
+    MemberConnection connection() {
+        return connection;
     }
 
     long nanoTime() {
@@ -105,8 +105,8 @@ final class ConnectionSlot implements SessionOwner {
         return client.authenticator();
     }
 
-    History history() {
-        return client.history();
+    Timeline timeline() {
+        return client.timeline();
     }
 
     Endpoints endpoints() {
@@ -129,13 +129,13 @@ final class ConnectionSlot implements SessionOwner {
     }
 
     synchronized void dial() {
-        if (!isClosed && dialled == null && (session == null || session == leaving)) {
+        if (!isClosed && dialled == null && (connection == null || connection == leaving)) {
             dial(endpoints.next(turn++, nanoTime()));
         }
     }
 
     private void dial(Endpoint endpoint) {
-        Session next = newSession(this, endpoint);
+        MemberConnection next = newConnection(this, endpoint);
         dialled = next;
         endpoints.dial(connector, endpoint, next);
         if (context.isCluster()) {
@@ -145,7 +145,7 @@ final class ConnectionSlot implements SessionOwner {
     }
 
     /** Tries the next endpoint after a slow handshake. A paused server accepts connections but never responds. */
-    private synchronized void onDialTimeout(Session slow) {
+    private synchronized void onDialTimeout(MemberConnection slow) {
         if (dialled == slow && !isClosed) {
             slowDialCount++;
             endpoints.failed(slow.endpoint(), slow.address(), nanoTime());
@@ -157,7 +157,7 @@ final class ConnectionSlot implements SessionOwner {
     }
 
     @Override
-    public void opened(Session opened) {
+    public void opened(MemberConnection opened) {
         boolean isReconnection;
         synchronized (this) {
             if (isClosed || opened != dialled) {
@@ -169,7 +169,7 @@ final class ConnectionSlot implements SessionOwner {
                 return;
             }
             if (!client.isForStreams()) {
-                client.history().onConnecting(opened.identity().clusterId());
+                client.timeline().onConnecting(opened.identity().clusterId());
             }
             client.dispatcher.dedupSessions.onConnected(!opened.isEtcd());
             isReconnection = hasConnected;
@@ -179,11 +179,11 @@ final class ConnectionSlot implements SessionOwner {
             slowDialCount = 0;
             endpoints.connected(
                     opened.endpoint(), opened.address(), opened.identity().memberId());
-            Session before = session;
+            MemberConnection before = connection;
             if (reads != null) {
-                reads.onSession(opened);
+                reads.onConnection(opened);
             }
-            session = opened;
+            connection = opened;
             leaving = null;
             if (before != null) {
                 before.retire();
@@ -203,11 +203,11 @@ final class ConnectionSlot implements SessionOwner {
     }
 
     @Override
-    public void closed(Session closed, String text) {
+    public void closed(MemberConnection closed, String text) {
         synchronized (this) {
-            boolean isOurs = session == closed || dialled == closed;
-            if (session == closed) {
-                session = null;
+            boolean isOurs = connection == closed || dialled == closed;
+            if (connection == closed) {
+                connection = null;
                 client.onConnectionChange();
             }
             if (dialled == closed) {
@@ -217,8 +217,8 @@ final class ConnectionSlot implements SessionOwner {
                 return;
             }
             endpoints.failed(closed.endpoint(), closed.address(), nanoTime());
-            if ((session != null && session != leaving) || dialled != null) {
-                return; // another session is open or being dialled
+            if ((connection != null && connection != leaving) || dialled != null) {
+                return; // another connection is open or being dialled
             }
             failureCount++;
             connector.schedule(this::dial, delayNs());
@@ -238,9 +238,9 @@ final class ConnectionSlot implements SessionOwner {
 
     /** The server is shutting down. It knows the new leader, and serves until the client has moved. */
     @Override
-    public void onServerStopping(Session left) {
+    public void onServerStopping(MemberConnection left) {
         synchronized (this) {
-            if (session == left && context.isCluster() && endpoints.count() > 1) {
+            if (connection == left && context.isCluster() && endpoints.count() > 1) {
                 leaving = left;
                 endpoints.failed(left.endpoint(), left.address(), nanoTime());
             }
@@ -256,24 +256,24 @@ final class ConnectionSlot implements SessionOwner {
 
     /** The server has been silent for too long: fails over, if there is another endpoint. */
     @Override
-    public void onSilent(Session suspect) {
+    public void onSilent(MemberConnection suspect) {
         if (endpoints.count() > 1) {
             endpoints.onSuspicion(nanoTime());
             leave(suspect);
         }
     }
 
-    /** Replaces the session, and retries elsewhere the requests that are safe to retry. */
+    /** Replaces the connection, and retries elsewhere the requests that are safe to retry. */
     @Override
-    public void leave(Session unusable) {
+    public void leave(MemberConnection unusable) {
         replace(unusable);
         unusable.abandon();
     }
 
-    private synchronized void replace(Session old) {
+    private synchronized void replace(MemberConnection old) {
         endpoints.failed(old.endpoint(), old.address(), nanoTime());
-        if (session == old) {
-            session = null;
+        if (connection == old) {
+            connection = null;
             client.onConnectionChange();
             dial();
         }
@@ -283,7 +283,7 @@ final class ConnectionSlot implements SessionOwner {
 
     /** Called with each reply's Raft term. A new term may have a new leader. */
     @Override
-    public void onTerm(Session source, long term) {
+    public void onTerm(MemberConnection source, long term) {
         if (term > termSeen && !authenticator().isLoginPending()) {
             termSeen = term;
             lookUpLeader(source);
@@ -292,20 +292,20 @@ final class ConnectionSlot implements SessionOwner {
 
     /** The server was unavailable or is slow to respond. A leader lookup shows whether it is alive and has a leader. */
     @Override
-    public void onSuspect(Session suspect) {
+    public void onSuspect(MemberConnection suspect) {
         lookUpLeader(suspect);
     }
 
-    /** Starts a leader lookup on the current session, unless one is in progress. */
-    private void lookUpLeader(Session queried) {
+    /** Starts a leader lookup on the current connection, unless one is in progress. */
+    private void lookUpLeader(MemberConnection queried) {
         if (!context.isCluster()) {
             return;
         }
         synchronized (this) {
-            if (lookupSession == queried || isClosed || session != queried) {
+            if (lookupConnection == queried || isClosed || connection != queried) {
                 return;
             }
-            lookupSession = queried;
+            lookupConnection = queried;
         }
         new LeaderLookup(queried).send();
     }
@@ -315,15 +315,15 @@ final class ConnectionSlot implements SessionOwner {
      * request, so after a while the client fails over.
      */
     private final class LeaderLookup implements ReplyHandler {
-        private final Session queried;
+        private final MemberConnection queried;
         private final long firstNs = nanoTime();
 
-        LeaderLookup(Session queried) {
+        LeaderLookup(MemberConnection queried) {
             this.queried = queried;
         }
 
         void send() {
-            if (session != queried) {
+            if (connection != queried) {
                 done();
             } else if (queried.sendLookup(membersRequest, this) < 0) {
                 connector.schedule(this::send, NO_LEADER_NS);
@@ -363,7 +363,7 @@ final class ConnectionSlot implements SessionOwner {
 
         private void retry() {
             boolean hasTimedOut = nanoTime() - firstNs > silenceLimitNs();
-            if (hasTimedOut && session == queried && endpoints.count() > 1) {
+            if (hasTimedOut && connection == queried && endpoints.count() > 1) {
                 done();
                 leave(queried);
             } else {
@@ -373,8 +373,8 @@ final class ConnectionSlot implements SessionOwner {
 
         private void done() {
             synchronized (ConnectionSlot.this) {
-                if (lookupSession == queried) {
-                    lookupSession = null;
+                if (lookupConnection == queried) {
+                    lookupConnection = null;
                 }
             }
         }
@@ -383,14 +383,14 @@ final class ConnectionSlot implements SessionOwner {
     /**
      * The member is alive but lists the members only after a login, which never finishes if the member has no leader.
      */
-    private void onDenied(Session queried) {
+    private void onDenied(MemberConnection queried) {
         queried.heard();
         Authenticator.Token rejected = authenticator().token();
         queried.schedule(
                 () -> {
                     boolean isStuck =
                             authenticator().isLoginPending() && authenticator().token() == rejected;
-                    if (isStuck && session == queried && endpoints.count() > 1) {
+                    if (isStuck && connection == queried && endpoints.count() > 1) {
                         leave(queried);
                     }
                 },
@@ -399,13 +399,15 @@ final class ConnectionSlot implements SessionOwner {
 
     /** Connects to the leader if it is another member, and repeats the lookup until that has succeeded. */
     private synchronized void follow() {
-        if (isClosed || session == null || endpoints.isLeader(session.identity().memberId())) {
+        if (isClosed
+                || connection == null
+                || endpoints.isLeader(connection.identity().memberId())) {
             return;
         }
         Endpoint leader = endpoints.leader(nanoTime());
         boolean isUnderWay = dialled != null && dialled.endpoint().equals(leader);
-        if (leader != null && !isUnderWay && !leader.equals(session.endpoint())) {
-            dial(leader); // any session being dialled is closed when it opens
+        if (leader != null && !isUnderWay && !leader.equals(connection.endpoint())) {
+            dial(leader); // any connection being dialled is closed when it opens
         }
         if (!isFollowing) {
             isFollowing = true;
@@ -421,18 +423,18 @@ final class ConnectionSlot implements SessionOwner {
     }
 
     void refresh() {
-        Session current = session;
+        MemberConnection current = connection;
         if (current != null) {
             lookUpLeader(current);
         }
     }
 
     void close() {
-        Session current;
-        Session next;
+        MemberConnection current;
+        MemberConnection next;
         synchronized (this) {
             isClosed = true;
-            current = session;
+            current = connection;
             next = dialled;
         }
         if (reads != null) {

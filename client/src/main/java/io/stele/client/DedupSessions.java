@@ -189,7 +189,7 @@ final class DedupSessions {
             for (Slot slot : doubtful) {
                 Call<?> fence = Call.of(client, client.writer().leaseRevoke(0), true, ReplyReader::leaseRevoke);
                 fence.request.isFence = true;
-                fence.request.isProbe = true;
+                fence.request.isUnreported = true;
                 number(fence.request, slot.session, slot.index);
                 fences.add(fence);
             }

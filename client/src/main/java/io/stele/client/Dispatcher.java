@@ -100,8 +100,8 @@ final class Dispatcher {
 
     private boolean areConnectionsFull() {
         for (ConnectionSlot slot : connectionSlots) {
-            Session session = slot.session();
-            if (session == null || !session.isFull()) {
+            MemberConnection connection = slot.connection();
+            if (connection == null || !connection.isFull()) {
                 return false;
             }
         }
@@ -231,29 +231,29 @@ final class Dispatcher {
         int first = connectionSlots.length == 1 ? 0 : Math.floorMod(request.threadId, connectionSlots.length);
         for (int i = 0; i < connectionSlots.length; i++) {
             ConnectionSlot slot = connectionSlots[(first + i) % connectionSlots.length];
-            Session session = slot.session();
-            if (session == null) {
+            MemberConnection connection = slot.connection();
+            if (connection == null) {
                 continue;
             }
-            ServerIdentity identity = session.identity();
+            ServerIdentity identity = connection.identity();
             if (request.frame.capacity() > identity.frameLengthMax()) {
                 ApiError error = ApiError.REQUEST_TOO_LARGE;
                 request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
-            if (request.isLogin && !session.supportsAuth()) {
+            if (request.isLogin && !connection.supportsAuth()) {
                 ApiError error = ApiError.AUTH_NOT_ENABLED;
                 request.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
-            if (request.needsIndexes && !session.supportsIndexes()) {
+            if (request.needsIndexes && !connection.supportsIndexes()) {
                 request.fail(ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(identity));
                 return SendResult.QUEUED;
             }
             request.identity = identity;
             request.authToken = client.authenticator().token();
             request.isLost = false;
-            result = slot.send(request, session);
+            result = slot.send(request, connection);
             if (result == SendResult.QUEUED) {
                 return result;
             }
@@ -273,7 +273,7 @@ final class Dispatcher {
 
     boolean isConnected() {
         for (ConnectionSlot connectionSlot : connectionSlots) {
-            if (connectionSlot.session() != null) {
+            if (connectionSlot.connection() != null) {
                 return true;
             }
         }
@@ -472,13 +472,13 @@ final class Dispatcher {
 
     /** Closes the deduplication sessions, as a best effort: the cluster evicts unused ones anyway. */
     void closeSessions() {
-        Session session = connectionSlots[0].session();
-        if (session == null || isClosed) {
+        MemberConnection connection = connectionSlots[0].connection();
+        if (connection == null || isClosed) {
             return;
         }
         for (long id : dedupSessions.ids()) {
             HeapBuffer request = new HeapBuffer(client.writer().closeSession(id));
-            session.send(request, 0, request.capacity(), true, SteleClient.IGNORE_REPLY, 0);
+            connection.send(request, 0, request.capacity(), true, SteleClient.IGNORE_REPLY, 0);
         }
     }
 }

@@ -87,9 +87,9 @@ public sealed class LeaseClient permits NamespacedLease {
             LeaseKeeping keeping =
                     renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
             boolean isOfOldCluster = restoreCount != client.restoreCount()
-                    && !client.history().isCurrent(granted.header().clusterId());
+                    && !client.timeline().isCurrent(granted.header().clusterId());
             if (isOfOldCluster) {
-                keeping.lose(History.RESTORED);
+                keeping.lose(Timeline.RESTORED);
             }
             return keeping;
         });
@@ -100,7 +100,7 @@ public sealed class LeaseClient permits NamespacedLease {
     }
 
     void onRestore() {
-        renewals.loseAll(History.RESTORED);
+        renewals.loseAll(Timeline.RESTORED);
     }
 
     /** Stops all keep-alives when the client closes. */

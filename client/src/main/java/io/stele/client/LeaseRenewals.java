@@ -42,7 +42,7 @@ final class LeaseRenewals implements AutoCloseable {
 
     /** Why the server does not know a lease. A renewal's reply can overtake the check for a restore. */
     String whyGone() {
-        boolean mayBeRestored = leases.owner().history().isInDoubt();
+        boolean mayBeRestored = leases.owner().timeline().isInDoubt();
         return "lease expired or revoked" + (mayBeRestored ? ", or the cluster was restored" : "");
     }
 

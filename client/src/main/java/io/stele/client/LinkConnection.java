@@ -73,8 +73,8 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
 
     @Override
     public void onReceiving(long correlationId) {
-        if (handler instanceof Session session) {
-            session.onReceiving(correlationId);
+        if (handler instanceof MemberConnection connection) {
+            connection.onReceiving(correlationId);
         } else if (handler instanceof WatchConnection watches) {
             watches.heard();
         }
@@ -82,10 +82,10 @@ final class LinkConnection implements ServerConnection, Network.Receiver {
 
     @Override
     public void onLowerRevision() {
-        if (handler instanceof Session session) {
-            session.verifyHistory();
+        if (handler instanceof MemberConnection connection) {
+            connection.verifyTimeline();
         } else if (handler instanceof WatchConnection watches) {
-            watches.verifyHistory();
+            watches.verifyTimeline();
         }
     }
 

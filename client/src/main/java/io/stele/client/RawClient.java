@@ -40,9 +40,9 @@ public final class RawClient {
         int result = SendResult.NOT_CONNECTED;
         int first = firstSlot();
         for (int i = 0; i < connectionSlots.length && result != SendResult.QUEUED; i++) {
-            Session session = connectionSlots[(first + i) % connectionSlots.length].session();
-            if (session != null) {
-                result = session.put(key, keyOffset, keyLength, value, valueOffset, valueLength, handler, token);
+            MemberConnection connection = connectionSlots[(first + i) % connectionSlots.length].connection();
+            if (connection != null) {
+                result = connection.put(key, keyOffset, keyLength, value, valueOffset, valueLength, handler, token);
             }
         }
         return result == SendResult.CLOSED ? SendResult.NOT_CONNECTED : result;
@@ -54,9 +54,9 @@ public final class RawClient {
         int result = SendResult.NOT_CONNECTED;
         int first = firstSlot();
         for (int i = 0; i < connectionSlots.length && result != SendResult.QUEUED; i++) {
-            Session session = connectionSlots[(first + i) % connectionSlots.length].session();
-            if (session != null) {
-                result = session.send(request, offset, length, isWrite, handler, token);
+            MemberConnection connection = connectionSlots[(first + i) % connectionSlots.length].connection();
+            if (connection != null) {
+                result = connection.send(request, offset, length, isWrite, handler, token);
             }
         }
         return result == SendResult.CLOSED ? SendResult.NOT_CONNECTED : result;

@@ -30,7 +30,7 @@ final class ReadConnections {
 
     /** Opens the connections that are missing, and closes those that are no longer of use. */
     synchronized void update() {
-        Session main = slot.session();
+        MemberConnection main = slot.connection();
         if (isClosed || main == null) {
             return;
         }
@@ -39,7 +39,7 @@ final class ReadConnections {
             if (!known.containsKey(link.endpoint)) {
                 links.remove(link.endpoint);
                 link.drop();
-            } else if (link.isOpen && !isOtherMember(link.session, main)) {
+            } else if (link.isOpen && !isOtherMember(link.connection, main)) {
                 link.drop();
             }
         }
@@ -51,9 +51,9 @@ final class ReadConnections {
         isClosed = true;
     }
 
-    private static boolean isOtherMember(Session session, Session main) {
-        return session.identity().clusterId() == main.identity().clusterId()
-                && session.identity().memberId() != main.identity().memberId();
+    private static boolean isOtherMember(MemberConnection connection, MemberConnection main) {
+        return connection.identity().clusterId() == main.identity().clusterId()
+                && connection.identity().memberId() != main.identity().memberId();
     }
 
     private boolean isConnected(long memberId) {
@@ -61,13 +61,13 @@ final class ReadConnections {
     }
 
     /** The connection to one endpoint. */
-    private final class Link implements SessionOwner {
+    private final class Link implements ConnectionOwner {
         private final Endpoint endpoint;
 
         /** The member that answered here last; 0 if none has. */
         private long memberId;
 
-        private Session session;
+        private MemberConnection connection;
         private boolean isOpen;
         private boolean isBackingOff;
         private long backoffNs;
@@ -76,23 +76,23 @@ final class ReadConnections {
             this.endpoint = endpoint;
         }
 
-        void dialIfUseful(long advertisedId, Session main) {
+        void dialIfUseful(long advertisedId, MemberConnection main) {
             long expectedId = advertisedId == 0 ? memberId : advertisedId;
-            if (session == null
+            if (connection == null
                     && !isBackingOff
                     && expectedId != main.identity().memberId()
                     && !isConnected(expectedId)) {
-                session = slot.newSession(this, endpoint);
-                slot.endpoints().dial(connector, endpoint, session);
+                connection = slot.newConnection(this, endpoint);
+                slot.endpoints().dial(connector, endpoint, connection);
             }
         }
 
         @Override
-        public void opened(Session opened) {
+        public void opened(MemberConnection opened) {
             synchronized (ReadConnections.this) {
-                Session main = slot.session();
+                MemberConnection main = slot.connection();
                 memberId = opened.identity().memberId();
-                if (opened != session
+                if (opened != connection
                         || main == null
                         || !opened.supportsProbes()
                         || !isOtherMember(opened, main)
@@ -107,9 +107,9 @@ final class ReadConnections {
         }
 
         @Override
-        public void closed(Session closed, String text) {
+        public void closed(MemberConnection closed, String text) {
             synchronized (ReadConnections.this) {
-                if (closed != session) {
+                if (closed != connection) {
                     return;
                 }
                 drop();
@@ -120,12 +120,12 @@ final class ReadConnections {
         }
 
         @Override
-        public void onServerStopping(Session stopping) {
+        public void onServerStopping(MemberConnection stopping) {
             closed(stopping, "the server is stopping");
         }
 
         @Override
-        public void leave(Session silent) {
+        public void leave(MemberConnection silent) {
             silent.close();
         }
 
@@ -139,11 +139,11 @@ final class ReadConnections {
         /** A connection that is still being dialled is closed when it opens. */
         void drop() {
             if (isOpen) {
-                router.remove(session);
-                session.retire();
+                router.remove(connection);
+                connection.retire();
             }
             isOpen = false;
-            session = null;
+            connection = null;
         }
     }
 }

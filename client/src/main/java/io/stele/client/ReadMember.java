@@ -13,7 +13,7 @@ final class ReadMember {
     private static final long BACKOFF_MIN_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(32);
 
-    final Session session;
+    final MemberConnection connection;
     final long id;
 
     // What the member has not answered yet:
@@ -33,8 +33,8 @@ final class ReadMember {
     private long backoffNs;
     private long retryNs;
 
-    ReadMember(Session session, long id) {
-        this.session = session;
+    ReadMember(MemberConnection connection, long id) {
+        this.connection = connection;
         this.id = id;
     }
 

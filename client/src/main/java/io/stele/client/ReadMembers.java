@@ -50,8 +50,8 @@ final class ReadMembers {
         all.add(member);
     }
 
-    void remove(Session session) {
-        all.removeIf(member -> member.session == session);
+    void remove(MemberConnection connection) {
+        all.removeIf(member -> member.connection == connection);
     }
 
     /** Clients start at different members. */

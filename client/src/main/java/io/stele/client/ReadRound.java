@@ -87,7 +87,7 @@ final class ReadRound implements ReplyHandler {
         probes.begin();
         for (int i = 0; i < probes.probed.size(); i++) {
             ReadMember member = probes.probed.get(i);
-            if (member.session.sendProbe(PROBE, this, ~i) == SendResult.QUEUED) {
+            if (member.connection.sendProbe(PROBE, this, ~i) == SendResult.QUEUED) {
                 member.dueProbeCount++;
                 dueCount++;
             } else {
@@ -98,14 +98,14 @@ final class ReadRound implements ReplyHandler {
     }
 
     private boolean send(Request request, int index) {
-        request.identity = reader.session.identity();
+        request.identity = reader.connection.identity();
         if (request.frame.capacity() > request.identity.frameLengthMax()) {
             return false;
         }
         if (!request.isSerializable) {
             flags.confirmedByClient(request.frame, true);
         }
-        if (reader.session.send(request, this, index) != SendResult.QUEUED) {
+        if (reader.connection.send(request, this, index) != SendResult.QUEUED) {
             return false;
         }
         reader.dueReadCount++;
@@ -170,7 +170,7 @@ final class ReadRound implements ReplyHandler {
                 probes.onEnded((int) ~token);
                 onProbeEnded((int) ~token);
             } else {
-                if (Session.isDefinite(code)) {
+                if (MemberConnection.isDefinite(code)) {
                     reader.onBehind();
                 } else {
                     reader.onFailed(router.nanoTime());

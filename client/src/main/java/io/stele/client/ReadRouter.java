@@ -85,9 +85,9 @@ final class ReadRouter {
         connections.update();
     }
 
-    /** The slot has a new session, which is or will be the leader's. */
-    synchronized void onSession(Session session) {
-        members.leader(session.supportsProbes() ? memberOf(session) : null);
+    /** The slot has a new connection, which is or will be the leader's. */
+    synchronized void onConnection(MemberConnection connection) {
+        members.leader(connection.supportsProbes() ? memberOf(connection) : null);
         surveyedRevision = 0;
     }
 
@@ -99,17 +99,17 @@ final class ReadRouter {
         }
     }
 
-    synchronized void add(Session session) {
-        members.add(memberOf(session));
+    synchronized void add(MemberConnection connection) {
+        members.add(memberOf(connection));
         survey();
     }
 
-    synchronized void remove(Session session) {
-        members.remove(session);
+    synchronized void remove(MemberConnection connection) {
+        members.remove(connection);
     }
 
-    private static ReadMember memberOf(Session session) {
-        return new ReadMember(session, session.identity().memberId());
+    private static ReadMember memberOf(MemberConnection connection) {
+        return new ReadMember(connection, connection.identity().memberId());
     }
 
     /** Hands all calls back to the dispatcher. The connections close with the connector. */
@@ -173,7 +173,7 @@ final class ReadRouter {
     private void scheduleSweep(long nowNs) {
         isSweeping = true;
         sweptNs = nowNs;
-        connector.schedule(sweep, Session.SWEEP_INTERVAL_NS);
+        connector.schedule(sweep, MemberConnection.SWEEP_INTERVAL_NS);
     }
 
     private void sweep() {
@@ -181,7 +181,7 @@ final class ReadRouter {
         synchronized (this) {
             long nowNs = nanoTime();
             for (int i = 0; i < openCount; i++) {
-                rounds.get(i).onPause(nowNs - sweptNs - Session.SWEEP_INTERVAL_NS);
+                rounds.get(i).onPause(nowNs - sweptNs - MemberConnection.SWEEP_INTERVAL_NS);
                 // Repeating a read is cheaper than a failover, so it happens sooner.
                 rounds.get(i).expire(nowNs, context.answerTimeoutNs / 4, late);
             }
@@ -217,7 +217,7 @@ final class ReadRouter {
 
     /** A member is fit for serializable reads if it has all that the client and the previous survey have seen. */
     long expectedRevision() {
-        return Math.max(surveyedRevision, client.history().revision());
+        return Math.max(surveyedRevision, client.timeline().revision());
     }
 
     void onSurveyed(long leadersRevision) {

@@ -107,7 +107,7 @@ final class Request implements ReplyHandler {
     boolean isLogin;
 
     /** One of the client's own checks, which request listeners do not see. */
-    boolean isProbe;
+    boolean isUnreported;
 
     /** Selects the connection, so that the requests of one thread keep their order. */
     long threadId;
@@ -149,12 +149,12 @@ final class Request implements ReplyHandler {
     /** The first timeout is 0 if the second applies. The tracer may be null. */
     void begin(Receiver value, long callersTimeoutNs, long timeoutNs, RequestTracer tracer) {
         receiver = value;
-        span = tracer == null || isProbe ? null : CallSpan.start(tracer, operation());
+        span = tracer == null || isUnreported ? null : CallSpan.start(tracer, operation());
         threadId = Thread.currentThread().getId();
         ownTimeoutNs = callersTimeoutNs;
         startNs = client.scheduler().nanoTime();
         deadlineNs = startNs + (hasOwnTimeout() ? ownTimeoutNs : timeoutNs);
-        seenRevision = client.history().revision();
+        seenRevision = client.timeline().revision();
     }
 
     /** Call once the receiver has finished with a request that has succeeded. */
@@ -177,7 +177,7 @@ final class Request implements ReplyHandler {
         hasPriority = false;
         isInternal = false;
         isLogin = false;
-        isProbe = false;
+        isUnreported = false;
         needsIndexes = false;
         isUncertain = false;
         use.lazySet(use.get() + 1);
@@ -215,10 +215,10 @@ final class Request implements ReplyHandler {
 
     /** Whether this frame would take a serializable read back in time. A restore lowers the client's revision. */
     boolean isTooOld(DirectBuffer reply, int offset) {
-        long revision = isSerializable ? Session.revision(reply, offset) : 0;
+        long revision = isSerializable ? MemberConnection.revision(reply, offset) : 0;
         return revision > 0
                 && revision < seenRevision
-                && revision < client.history().revision();
+                && revision < client.timeline().revision();
     }
 
     /** Keeps a frame for {@link #deliverFrames}. Returns false if it cannot be kept, like a chunk of a range. */
@@ -319,7 +319,7 @@ final class Request implements ReplyHandler {
                     deliverFrames();
                 }
             }
-        } catch (RuntimeException | Error e) { // the session has released the request, so it must be failed here
+        } catch (RuntimeException | Error e) { // the connection has released the request, so it must be failed here
             onUnreadable(current, e);
         }
     }
@@ -330,8 +330,8 @@ final class Request implements ReplyHandler {
     }
 
     private void receive(DirectBuffer buffer, int offset, int replyLength, boolean isLast) {
-        long revision = Session.revision(buffer, offset);
-        client.history().onRevision(identity.clusterId(), revision);
+        long revision = MemberConnection.revision(buffer, offset);
+        client.timeline().onRevision(identity.clusterId(), revision);
         if (isWrite) {
             client.writeTrackers.onWritten(frame, 0, length, revision);
         }

@@ -110,7 +110,7 @@ final class ServerDetection implements ServerHandler {
             return;
         }
         // Watches keep their state on one thread. Requests may use any, and save two thread switches on gRPC's own.
-        EventLoop loop = handler instanceof Session ? etcd : connector;
+        EventLoop loop = handler instanceof MemberConnection ? etcd : connector;
         etcd.open(target, loop, new Candidate(loop, rejection));
     }
 
@@ -122,7 +122,7 @@ final class ServerDetection implements ServerHandler {
                 endpoint.isUnix() ? host : endpoint.toString(),
                 tls == null ? null : () -> settings.newJdkEngine(host, Math.max(0, endpoint.port())),
                 connector.context.connectTimeoutNs,
-                handler instanceof Session session && session.carriesStreams());
+                handler instanceof MemberConnection connection && connection.carriesStreams());
     }
 
     private SocketAddress socketAddress() {

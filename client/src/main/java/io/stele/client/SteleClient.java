@@ -60,7 +60,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /** The keys in one transaction of a {@link GetAll}. It falls when a server refuses that many. */
     final AtomicInteger txnOpsMax = new AtomicInteger(GetAll.KEYS_MAX);
 
-    private final History history;
+    private final Timeline timeline;
     private final LeaderMonitor leaderMonitor;
     final RequestPool requests;
     final Headers headers = new Headers();
@@ -128,7 +128,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         callbacks = isForStreams ? parent.callbacks : new Callbacks(context);
         authenticator =
                 isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
-        history = isForStreams ? parent.history : new History(this, this::onRestore);
+        timeline = isForStreams ? parent.timeline : new Timeline(this, this::onRestore);
         leaderMonitor = new LeaderMonitor(this, context);
         connector = context.newConnector(new DialerContext().loopCount(context.threadCount));
         if (!isForStreams) {
@@ -142,7 +142,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             connectionSlots[i] = new ConnectionSlot(this, context, connector, endpoints, i);
         }
         raw = new RawClient(connectionSlots);
-        watch = new WatchClient(context, endpoints, authenticator, history);
+        watch = new WatchClient(context, endpoints, authenticator, timeline);
         for (ConnectionSlot connectionSlot : connectionSlots) {
             connectionSlot.dial();
         }
@@ -340,7 +340,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     @Override
     public long restoreCount() {
-        return history.restoreCount();
+        return timeline.restoreCount();
     }
 
     @Override
@@ -379,8 +379,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    History history() {
-        return history;
+    Timeline timeline() {
+        return timeline;
     }
 
     Authenticator authenticator() {
@@ -395,7 +395,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             var unused = authenticator.refresh(Authenticator.Token.NONE); // requests report a failed login
         }
         if (!isForStreams) {
-            history.verify();
+            timeline.verify();
         }
         dispatcher.sendParked();
     }

@@ -39,7 +39,7 @@ public final class WatchClient implements AutoCloseable {
     private final Endpoints endpoints;
 
     private final Authenticator authenticator;
-    private final History history;
+    private final Timeline timeline;
 
     /** The futures that the watch thread has yet to complete. Closing fails them even if a listener blocks it. */
     private final Map<Long, CompletableFuture<?>> pendingFutures = new ConcurrentHashMap<>();
@@ -67,22 +67,22 @@ public final class WatchClient implements AutoCloseable {
     private int failureCount;
     private String lastTlsFailure;
 
-    WatchClient(ClientContext context, Endpoints endpoints, Authenticator authenticator, History history) {
+    WatchClient(ClientContext context, Endpoints endpoints, Authenticator authenticator, Timeline timeline) {
         this(
                 context,
                 endpoints,
                 authenticator,
-                history,
-                new WatchClient(context, endpoints, authenticator, history, null));
+                timeline,
+                new WatchClient(context, endpoints, authenticator, timeline, null));
     }
 
     private WatchClient(
             ClientContext context,
             Endpoints endpoints,
             Authenticator authenticator,
-            History history,
+            Timeline timeline,
             WatchClient nonBlocking) {
-        this.history = history;
+        this.timeline = timeline;
         this.authenticator = authenticator;
         this.nonBlocking = nonBlocking;
         this.context = context;
@@ -102,7 +102,7 @@ public final class WatchClient implements AutoCloseable {
             return nonBlocking.watch(key, options, listener);
         }
         Watch watch = new Watch(this, lastWatchId.incrementAndGet(), key, options, listener);
-        watch.restoreCount = history.restoreCount();
+        watch.restoreCount = timeline.restoreCount();
         run(watch.created(), () -> {
             watches.put(watch.watchId, watch);
             open.add(watch);
@@ -153,7 +153,7 @@ public final class WatchClient implements AutoCloseable {
         long lag = nonBlocking == null ? 0 : nonBlocking.lag();
         for (Watch watch : open) {
             if (watch.nextRevision() > 0) {
-                lag = Math.max(lag, history.revision() + 1 - watch.nextRevision());
+                lag = Math.max(lag, timeline.revision() + 1 - watch.nextRevision());
             }
         }
         return lag;
@@ -258,7 +258,7 @@ public final class WatchClient implements AutoCloseable {
         runUnlessClosed(task);
     }
 
-    /** Ends the watches whose revisions belong to the history before a restore. */
+    /** Ends the watches whose revisions belong to the timeline before a restore. */
     synchronized void onRestore() {
         if (connector != null) {
             runUnlessClosed(this::endRestored);
@@ -270,17 +270,17 @@ public final class WatchClient implements AutoCloseable {
 
     private void endRestored() {
         new ArrayList<>(watches.values()).forEach(this::endIfRestored);
-        if (connection != null && connection.isOpen() && !history.isCurrent(connection.clusterId())) {
-            leave(connection, History.RESTORED);
+        if (connection != null && connection.isOpen() && !timeline.isCurrent(connection.clusterId())) {
+            leave(connection, Timeline.RESTORED);
         }
     }
 
     private boolean endIfRestored(Watch watch) {
-        if (watch.restoreCount == history.restoreCount() || watch.nextRevision() == 0) {
+        if (watch.restoreCount == timeline.restoreCount() || watch.nextRevision() == 0) {
             return false;
         }
         forget(watch);
-        end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, History.RESTORED, 0));
+        end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, Timeline.RESTORED, 0));
         return true;
     }
 
@@ -312,7 +312,7 @@ public final class WatchClient implements AutoCloseable {
 
     void opened(WatchConnection opened) {
         if (failureCount > 0) {
-            history.verify();
+            timeline.verify();
         }
         for (Watch watch : new ArrayList<>(watches.values())) {
             if (!endIfRestored(watch) && watch.state == Watch.State.ABSENT) {
@@ -406,10 +406,10 @@ public final class WatchClient implements AutoCloseable {
 
     /** Whether this cluster differs from the one that requests go to. If so, checks whether they missed a restore. */
     boolean isOtherCluster(long clusterId) {
-        if (history.isCurrent(clusterId)) {
+        if (timeline.isCurrent(clusterId)) {
             return false;
         }
-        history.verify();
+        timeline.verify();
         return true;
     }
 
@@ -417,8 +417,8 @@ public final class WatchClient implements AutoCloseable {
         return endpoints;
     }
 
-    History history() {
-        return history;
+    Timeline timeline() {
+        return timeline;
     }
 
     boolean hasOtherEndpoints() {

@@ -237,8 +237,8 @@ final class WatchConnection implements ServerHandler {
         client.closed(this, text);
     }
 
-    void verifyHistory() {
-        client.history().verify();
+    void verifyTimeline() {
+        client.timeline().verify();
     }
 
     void heard() {
@@ -272,7 +272,7 @@ final class WatchConnection implements ServerHandler {
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
         frames.wrap(buffer, offset, length, server);
-        client.history().onRevision(server.clusterId(), Session.revision(buffer, offset));
+        client.timeline().onRevision(server.clusterId(), MemberConnection.revision(buffer, offset));
         for (int i = 0; i < frames.watchCount(); i++) {
             Watch watch = client.find(frames.watchId(i));
             if (watch != null) {
@@ -290,10 +290,10 @@ final class WatchConnection implements ServerHandler {
         long revision = created.revision();
         Request request = takeInFlight(buffer, offset);
         client.onServed();
-        client.history().onRevision(server.clusterId(), revision);
+        client.timeline().onRevision(server.clusterId(), revision);
         if (request instanceof Create create && create.isAwaited()) {
-            if (create.watch.nextRevision() == 0 && client.history().isCurrent(server.clusterId())) {
-                create.watch.restoreCount = client.history().restoreCount();
+            if (create.watch.nextRevision() == 0 && client.timeline().isCurrent(server.clusterId())) {
+                create.watch.restoreCount = client.timeline().restoreCount();
             }
             client.guarded(create.watch, () -> create.watch.onCreated(revision));
         }
@@ -328,7 +328,7 @@ final class WatchConnection implements ServerHandler {
         WatchProgress reached = new WatchProgress(progress.revision(), progress.synced() != 0);
         Header upTo = new Header(server.clusterId(), server.memberId(), progress.revision(), progress.raftTerm());
         long watchId = progress.watchId();
-        client.history().onRevision(server.clusterId(), upTo.revision());
+        client.timeline().onRevision(server.clusterId(), upTo.revision());
         if (progress.correlationId() == 0) {
             Watch watch = client.find(watchId);
             if (watch != null) {

@@ -25,7 +25,7 @@ public record WatchEnd(Cause cause, String text, long compactRevision) {
 
     /** Whether the cluster was restored or replaced, so that delivered events may have been undone. */
     public boolean isRestore() {
-        return cause == Cause.COMPACTED && text.equals(History.RESTORED);
+        return cause == Cause.COMPACTED && text.equals(Timeline.RESTORED);
     }
 
     /** Returns the reason as an exception with the matching error code. */

@@ -142,7 +142,7 @@ final class PlantedRecipeFaultsTest {
                         claim,
                         "wanted == null && isCreationRepeated && request.isOnOwnLease()",
                         "false"),
-                new Fault("a restore goes unnoticed", 0, "History.java", "onRestore.run();", ""));
+                new Fault("a restore goes unnoticed", 0, "Timeline.java", "onRestore.run();", ""));
     }
 
     /** Each of these removes one safeguard against what etcd and its proxies may do. */

@@ -3,18 +3,18 @@ package io.stele.client;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that the cluster no longer has the history that this client has seen, as after a restore.
+ * Detects that the cluster no longer has the timeline that this client has seen, as after a restore.
  *
  * <p>A new cluster ID shows that at once. The ID stays the same when a snapshot is restored twice or the data
  * directories are wiped or rolled back, so each new connection also compares revisions. A member that lags reports a
  * low revision too; only a linearizable read proves that the revision went back.
  */
-final class History {
+final class Timeline {
     static final String RESTORED = "stele: the cluster was restored or replaced";
     static final String BEHIND = "stele: the member has not reached a revision that this client has seen";
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final System.Logger LOG = System.getLogger(History.class.getName());
+    private static final System.Logger LOG = System.getLogger(Timeline.class.getName());
 
     private final SteleClient client;
     private final Runnable onRestore;
@@ -25,7 +25,7 @@ final class History {
     private boolean isInDoubt;
     private volatile long restoreCount;
 
-    History(SteleClient client, Runnable onRestore) {
+    Timeline(SteleClient client, Runnable onRestore) {
         this.client = client;
         this.onRestore = onRestore;
     }
@@ -44,7 +44,7 @@ final class History {
         return isInDoubt;
     }
 
-    /** The highest revision that the client has seen of the current history. */
+    /** The highest revision that the client has seen of the current timeline. */
     long revision() {
         return highestRevision;
     }
@@ -97,7 +97,7 @@ final class History {
                 client.writer().leaseTimeToLive(0, false),
                 false,
                 (reader, reply) -> reader.leaseTimeToLive(reply).header());
-        call.request.isProbe = true;
+        call.request.isUnreported = true;
         var unused = client.startInternal(call).whenComplete((header, failure) -> {
             report(header == null ? null : compare(header.revision(), expected, count));
             finish(failure instanceof SteleException e && e.isTransient());

@@ -35,7 +35,7 @@ import org.agrona.DirectBuffer;
  * <p>The caller takes a slot. Once the network thread has seen the request, only that thread touches the slot, so a
  * reply, a timeout and a lost connection cannot race.
  */
-final class Session implements ServerHandler {
+final class MemberConnection implements ServerHandler {
     /**
      * Further slots for lease renewals. Requests chained in callbacks retake each freed slot at once, and would
      * otherwise let a lease expire.
@@ -73,7 +73,7 @@ final class Session implements ServerHandler {
     }
 
     private final ConnectionSlot connectionSlot;
-    private final SessionOwner owner;
+    private final ConnectionOwner owner;
     private final Endpoint endpoint;
     private final long timeoutNs;
     private final int inFlightMax;
@@ -87,7 +87,7 @@ final class Session implements ServerHandler {
     /** The slots that have ever been sent. Free slots are reused first, so sweeps skip most of a large table. */
     private final List<Pending> usedSlots = new ArrayList<>();
 
-    /** Reserved for the leader lookup, so that a saturated server can still be probed. */
+    /** Reserved for the leader lookup, so that a saturated server can still be asked. */
     private final Pending reserved;
 
     /** For raw puts, whose fixed fields stay zero. Guards the two encoders. */
@@ -98,7 +98,7 @@ final class Session implements ServerHandler {
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final ErrorReplyDecoder errorDecoder = new ErrorReplyDecoder();
 
-    /** The connection and the identity are set before callers can see the session. */
+    /** The connection and the identity are set before callers can see the connection. */
     private ServerConnection connection;
 
     private ServerIdentity identity;
@@ -126,7 +126,8 @@ final class Session implements ServerHandler {
     private boolean isRetired;
     private boolean isTlsFailure;
 
-    Session(ConnectionSlot connectionSlot, SessionOwner owner, Endpoint endpoint, int inFlightMax, long timeoutNs) {
+    MemberConnection(
+            ConnectionSlot connectionSlot, ConnectionOwner owner, Endpoint endpoint, int inFlightMax, long timeoutNs) {
         this.connectionSlot = connectionSlot;
         this.owner = owner;
         this.endpoint = endpoint;
@@ -418,10 +419,10 @@ final class Session implements ServerHandler {
         ReplyHandler handler = pending.handler;
         long token = pending.token;
         if (handler instanceof Request call && isTooOld(call, buffer, offset)) {
-            verifyHistory();
+            verifyTimeline();
             owner.onSuspect(this);
             done(pending);
-            call.onFailure(token, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, History.BEHIND);
+            call.onFailure(token, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, Timeline.BEHIND);
             return;
         }
         if (RequestFrame.templateId(buffer, offset) == ErrorReplyDecoder.TEMPLATE_ID) {
@@ -430,7 +431,7 @@ final class Session implements ServerHandler {
             Outcome outcome = pending.isWrite ? outcomeOfWrite(code) : Outcome.NOT_APPLIED;
             String text = errorDecoder.text();
             if (outcome == Outcome.APPLIED) {
-                connectionSlot.history().onRevision(identity.clusterId(), revision(buffer, offset));
+                connectionSlot.timeline().onRevision(identity.clusterId(), revision(buffer, offset));
             }
             if (code == ErrorCode.UNAVAILABLE) {
                 owner.onSuspect(this);
@@ -443,7 +444,7 @@ final class Session implements ServerHandler {
             return;
         }
         if (isRaw(handler)) {
-            connectionSlot.history().onRevision(identity.clusterId(), revision(buffer, offset));
+            connectionSlot.timeline().onRevision(identity.clusterId(), revision(buffer, offset));
         }
         hasWritten |= pending.isWrite;
         boolean isPartial = ReplySplitter.isPartial(buffer, offset);
@@ -480,8 +481,8 @@ final class Session implements ServerHandler {
         }
     }
 
-    void verifyHistory() {
-        connectionSlot.history().verify();
+    void verifyTimeline() {
+        connectionSlot.timeline().verify();
     }
 
     private void restartTimeout(Pending pending) {
@@ -568,7 +569,7 @@ final class Session implements ServerHandler {
 
     @Override
     public void onClosed(String text) {
-        // Detach the session first, so that the retries below do not pick it again.
+        // Detach the connection first, so that the retries below do not pick it again.
         owner.closed(this, text);
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
@@ -583,7 +584,8 @@ final class Session implements ServerHandler {
         boolean wasPaused = nowNs - sweptNs > 4 * SWEEP_INTERVAL_NS;
         sweptNs = nowNs;
         if (wasPaused) {
-            awakeNs = nowNs - silenceLimitNs / 2; // a server that stays silent is probed before any failover
+            awakeNs = nowNs
+                    - silenceLimitNs / 2; // a server that stays silent is asked for the leader before any failover
         }
         if (wasPaused && !hasWaited) { // replies may be waiting unread in the socket
             hasWaited = true;
@@ -653,12 +655,12 @@ final class Session implements ServerHandler {
         if (silentNs > silenceLimitNs) {
             silenceLimitNs *= 2; // in case there is no other server to fail over to
             if (isRetired) {
-                abandon(); // a retired session cannot be probed
+                abandon(); // a retired connection gets no leader lookup
             } else {
                 owner.onSilent(this);
             }
         } else if (silentNs > silenceLimitNs / 2) {
-            owner.onSuspect(this); // a server that is busy with a long request still answers the probe
+            owner.onSuspect(this); // a server that is busy with a long request still answers the lookup
         }
     }
 

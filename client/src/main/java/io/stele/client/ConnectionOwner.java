@@ -1,17 +1,17 @@
 package io.stele.client;
 
-/** Keeps a {@link Session} open, and decides what happens when its server fails. Called on the session's thread. */
-interface SessionOwner {
-    void opened(Session session);
+/** Keeps a {@link MemberConnection} open, and decides what happens when it fails. Called on its thread. */
+interface ConnectionOwner {
+    void opened(MemberConnection connection);
 
     /** The connection has closed, or could not be opened. */
-    void closed(Session session, String text);
+    void closed(MemberConnection connection, String text);
 
     /** The server has announced its shutdown. */
-    void onServerStopping(Session session);
+    void onServerStopping(MemberConnection connection);
 
     /** A request has timed out, and the server has sent nothing since. */
-    void leave(Session session);
+    void leave(MemberConnection connection);
 
     /** Whether the owner wants {@link #onSilent} instead of {@link #leave}, which comes much later. */
     default boolean watchesSilence() {
@@ -19,11 +19,11 @@ interface SessionOwner {
     }
 
     /** The server has been silent for longer than the answer timeout. */
-    default void onSilent(Session session) {}
+    default void onSilent(MemberConnection connection) {}
 
     /** The server was unavailable or is slow to respond. */
-    default void onSuspect(Session session) {}
+    default void onSuspect(MemberConnection connection) {}
 
     /** Called with each reply's Raft term. */
-    default void onTerm(Session session, long term) {}
+    default void onTerm(MemberConnection connection, long term) {}
 }
