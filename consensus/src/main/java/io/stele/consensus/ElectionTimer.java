@@ -166,7 +166,7 @@ final class ElectionTimer {
      * Whether this member has just let another pre-candidate go first, after an election that failed. Rivals keep
      * asking while a member saves its vote and awaits the winner. If it then granted all their pre-votes, they would
      * begin the next term together, whatever timeouts they have drawn. A save that took no longer than the interval of
-     * their requests has held up nobody, and turns for rivals that cannot win would only delay the election.
+     * their requests delays no pre-candidate, and turns for rivals that cannot win would only delay the election.
      */
     boolean awaitsRivalOtherThan(long memberId) {
         return wait == Wait.RIVAL
