@@ -121,14 +121,14 @@ final class Commands {
         return type.permission() == Permission.INTERNAL ? Principal.INTERNAL : Principal.ANONYMOUS;
     }
 
-    /** In a probe: what {@link #apply} would read if it ran now. */
+    /** In a dry run: what {@link #apply} would read if it ran now. */
     void fetch(long logIndex, byte entryType, DirectBuffer buffer, int offset, int length, boolean isAwaited) {
         RequestType type = RequestType.of(buffer, offset);
         int requestLength = PrincipalEntry.requestLength(entryType, buffer, offset, length);
         sequence.wrap(buffer, offset, requestLength).next();
         boolean isInSession = SessionTable.concerns(type, sequence);
         if (isInSession) {
-            space.prefetcher.probe.attempt(() -> sessions.look(sequence));
+            space.prefetcher.dryRun.attempt(() -> sessions.look(sequence));
         }
         boolean hasReply = isAwaited || isInSession;
         switch (type) {

@@ -40,7 +40,10 @@ public final class FeatureLevel {
     /** Log surveys and the revision jump. No leader can raise the level for them, so all members must offer it. */
     public static final int CONTINUE = 5;
 
-    /** Every member probes its silent peers, and stops once it is lost. Members that can do so at any level. */
+    /**
+     * Every member asks its silent peers for their lineage, and stops if it was declared lost. A member whose release
+     * can do so does it at any level.
+     */
     public static final int LINEAGE = 5;
 
     /** The highest level that this build supports. */

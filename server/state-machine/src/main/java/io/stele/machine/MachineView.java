@@ -83,7 +83,7 @@ public interface MachineView {
     /** Client sessions that writes may name to be done exactly once. */
     long sessionCount();
 
-    /** Whether entries and reads should be probed with {@code fetch} before they run. */
+    /** Whether entries and reads need a dry run with {@code fetch} first. */
     boolean isCold();
 
     /**

@@ -56,7 +56,7 @@ public final class Reads {
     private final List<RangeScan> spareScans = new ArrayList<>();
     private final Consumer<RangeScan> takeBack = this::release;
     private final Txn txn;
-    private final RangeScan probed;
+    private final RangeScan dryRunScan;
     private final RangeQuery pointQuery = new RangeQuery();
     private final PointReads points;
     private LongSupplier historyHold = () -> Long.MAX_VALUE;
@@ -77,7 +77,7 @@ public final class Reads {
         sortBudget = new SortBudget(limits.sortedRowsMax());
         store = state.store;
         pageCounts = new PageCounts(space);
-        probed = new RangeScan(space, limits, sortBudget, pageCounts);
+        dryRunScan = new RangeScan(space, limits, sortBudget, pageCounts);
     }
 
     /**
@@ -141,12 +141,12 @@ public final class Reads {
     }
 
     private void fetchRange(int sliceBytes) {
-        RangeQuery query = probed.query();
+        RangeQuery query = dryRunScan.query();
         query.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         if (query.range().isSingleKey()) {
             points.fetch(query);
         } else {
-            probed.fetchFirst(sliceBytes);
+            dryRunScan.fetchFirst(sliceBytes);
         }
     }
 

@@ -234,7 +234,7 @@ public final class StateMachine implements MachineView {
 
     @Override
     public boolean isCold() {
-        return state.space.prefetcher.probe.isCold();
+        return state.space.prefetcher.dryRun.isCold();
     }
 
     @Override

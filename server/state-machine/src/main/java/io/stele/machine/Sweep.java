@@ -31,7 +31,7 @@ public final class Sweep {
 
     /** Whether that can run without waiting for the disk. If not, ask again when {@code fetch} has ended. */
     public boolean fetch(int budget, boolean isSpaceShort, Fetch fetch) {
-        return !space.prefetcher.probe.isCold()
+        return !space.prefetcher.dryRun.isCold()
                 || compactor.fetch(budget, reads.oldestScanRevision(), isSpaceShort, fetch);
     }
 

@@ -63,7 +63,7 @@ class AuthorizerTest {
                 RequestType.AUTHENTICATE);
         assertEquals(open, allowedTypes(Principal.ANONYMOUS));
         open.addAll(List.of(RequestType.STATUS, RequestType.MEMBER_LIST, RequestType.LINEAGE));
-        assertEquals(open, allowedTypes(Principal.PROBE));
+        assertEquals(open, allowedTypes(Principal.MONITOR));
         open.addAll(List.of(
                 RequestType.OPEN_SESSION,
                 RequestType.CLOSE_SESSION,

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Probes find every block that an operation reads, and change no result. After a restart each first use of a block
+ * Dry runs find every block that an operation reads, and change no result. After a restart each first use of a block
  * asks the disk, which counts those that were not cached.
  */
 final class ColdStoreTest {
@@ -39,7 +39,7 @@ final class ColdStoreTest {
     private long blockingReads;
 
     @Test
-    void shouldReadNoBlockThatItsProbeHasNotFetched() {
+    void shouldReadNoBlockThatItsDryRunHasNotFetched() {
         fill();
         long old = cold.machine().revision() - KEYS / 2;
         Request.Compare holds = new Request.Compare(key(40), "", 0, 1, 0, "");
@@ -223,11 +223,11 @@ final class ColdStoreTest {
         poll();
     }
 
-    /** Probes until nothing is missing; returns the rounds of disk reads. */
-    private int await(Predicate<Fetch> probe) {
+    /** Repeats the dry run until nothing is missing; returns the rounds of disk reads. */
+    private int await(Predicate<Fetch> dryRun) {
         Fetch fetch = new Fetch();
         int roundCount = 0;
-        for (; !probe.test(fetch); roundCount++) {
+        for (; !dryRun.test(fetch); roundCount++) {
             while (fetch.isWaiting()) {
                 poll();
             }

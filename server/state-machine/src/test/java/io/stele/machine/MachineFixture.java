@@ -178,7 +178,7 @@ public final class MachineFixture implements AutoCloseable {
         return scan.next(encoder, sliceBytes);
     }
 
-    /** Probes a request, as an entry or as a read. */
+    /** Does a dry run of a request, as an entry or as a read. */
     boolean fetch(Request request, Fetch fetch) {
         int length = requests.encode(request, 1);
         DirectBuffer buffer = requests.buffer();

@@ -348,7 +348,7 @@ public final class BTree {
     }
 
     /**
-     * In a {@code CacheProbe}: requests the value of the entry that {@link #get} has just found, unless it is cached.
+     * In a {@code DryRun}: requests the value of the entry that {@link #get} has just found, unless it is cached.
      * Returns its length.
      */
     public int fetchFoundValue() {
@@ -358,7 +358,7 @@ public final class BTree {
     }
 
     /**
-     * In a {@code CacheProbe}: like {@link #get}, and also requests the pages that are read when the entry is removed,
+     * In a {@code DryRun}: like {@link #get}, and also requests the pages that are read when the entry is removed,
      * as one of about {@code count} in its leaf.
      */
     public boolean fetchForRemoval(DirectBuffer key, int offset, int length, int count) {

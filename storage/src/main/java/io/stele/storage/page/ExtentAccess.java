@@ -30,7 +30,7 @@ public final class ExtentAccess {
         reader.leave();
     }
 
-    /** Node thread, within a probe: requests what {@link #copy} reads. False if the place is of no use to it. */
+    /** Node thread, within a dry run: requests what {@link #copy} reads. False if the place is of no use to it. */
     public boolean fetch(ExtentPlace place) {
         return extents.fetch(place);
     }

@@ -44,7 +44,7 @@ final class LeafPacker {
         UnsafeBuffer parent = path.buffers[leaf - 1];
         int pp = path.offsets[leaf - 1];
         int first = path.indexes[leaf - 1];
-        if (pages.residency().isProbing()) {
+        if (pages.residency().isDryRun()) {
             pages.residency().fetchChildren(parent, pp, first + 1, 2 * GROUP_MAX, treeId); // and the next group
         }
         int count = 1;

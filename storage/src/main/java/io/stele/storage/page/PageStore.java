@@ -9,8 +9,8 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
 import io.stele.storage.file.UnsupportedVersionException;
-import io.stele.storage.page.access.CacheProbe;
 import io.stele.storage.page.access.ChecksumTable;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.VerifiedBlocks;
 import io.stele.storage.page.checkpoint.Checkpoint;
@@ -342,9 +342,9 @@ public final class PageStore implements AutoCloseable {
         return accounts.ensureSpace(operations, bytes);
     }
 
-    /** A probe of the current state. */
-    public CacheProbe newProbe() {
-        return new CacheProbe(pages);
+    /** A dry run of the current state. */
+    public DryRun newDryRun() {
+        return new DryRun(pages);
     }
 
     /** Any thread. */

@@ -5,7 +5,7 @@ import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
 import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
 import static io.stele.storage.page.layout.PageDescriptor.TREE_COUNT;
 
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.access.Page;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.access.SearchKey;
@@ -40,7 +40,7 @@ final class Reclaimer {
     private final LeafPacker packer;
     private final Relocator relocator;
     private final SearchKey resumeKey = new SearchKey();
-    private final CacheProbe probe;
+    private final DryRun dryRun;
     private final Fetch fetch = new Fetch();
 
     private boolean isRunning;
@@ -65,7 +65,7 @@ final class Reclaimer {
         supply = parts.supply();
         this.target = target;
         pages = parts.pages();
-        probe = new CacheProbe(pages);
+        dryRun = new DryRun(pages);
         packer = new LeafPacker(parts);
         relocator = new Relocator(parts, map, values, meta.regionBytes);
         removedBytes = meta.removedBytes;
@@ -88,7 +88,7 @@ final class Reclaimer {
                 nextTree();
                 continue;
             }
-            if (relocator.isWaiting() || (probe.isCold() && !probe.run(fetch, this::lookUpGroup))) {
+            if (relocator.isWaiting() || (dryRun.isCold() && !dryRun.run(fetch, this::lookUpGroup))) {
                 break;
             }
             int pagesSeen;

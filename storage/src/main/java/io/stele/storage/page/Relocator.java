@@ -4,7 +4,7 @@ import static io.stele.storage.page.layout.PageDescriptor.RUN_BLOCK;
 import static io.stele.storage.page.layout.PageDescriptor.RUN_EPOCH;
 import static io.stele.storage.page.layout.PageDescriptor.RUN_LENGTH;
 
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.access.Page;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.cursor.TreePath;
@@ -26,7 +26,7 @@ final class Relocator {
     private final int regionBytes;
     private final Slice value = new Slice();
     private final SplitValue moved = new SplitValue();
-    private final CacheProbe probe;
+    private final DryRun dryRun;
     private final Fetch fetch = new Fetch();
 
     private int pageEnd;
@@ -39,7 +39,7 @@ final class Relocator {
         extents = parts.extents();
         this.regionBytes = regionBytes;
         pages = parts.pages();
-        probe = new CacheProbe(pages);
+        dryRun = new DryRun(pages);
         this.map = map;
         this.values = values;
     }
@@ -110,7 +110,7 @@ final class Relocator {
                 || !supply.canReserve(path.height() + 1, path.longestBlocks())) {
             return 0;
         }
-        if (probe.isCold() && !probe.run(fetch, () -> fetchValues(path, index))) {
+        if (dryRun.isCold() && !dryRun.run(fetch, () -> fetchValues(path, index))) {
             return budget;
         }
         makeWritable(tree, leaf);
@@ -135,7 +135,7 @@ final class Relocator {
 
     private void fetchValues(TreePath path, int from) {
         int leaf = path.leaf();
-        for (int i = from; i < path.count(leaf) && (i == from || (probe.hasMissed() && !probe.isFull())); i++) {
+        for (int i = from; i < path.count(leaf) && (i == from || (dryRun.hasMissed() && !dryRun.isFull())); i++) {
             path.guard(leaf).checkEntry(i);
             UnsafeBuffer b = path.buffers[leaf];
             if (Page.isOverflow(b, path.offsets[leaf], i) && destination(b, path.offsets[leaf], i) >= 0) {

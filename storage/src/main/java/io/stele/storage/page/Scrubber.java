@@ -5,7 +5,7 @@ import static io.stele.storage.page.layout.PageDescriptor.ENTRY_KEY;
 import static io.stele.storage.page.layout.PageDescriptor.LEAF_SLOT_BYTES;
 import static io.stele.storage.page.layout.PageDescriptor.TREE_COUNT;
 
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.access.NotCached;
 import io.stele.storage.page.access.Page;
 import io.stele.storage.page.access.Pages;
@@ -40,7 +40,7 @@ public final class Scrubber {
     private final SearchKey resumeKey = new SearchKey();
     private final Slice value = new Slice();
     private final SearchKey stepKey = new SearchKey();
-    private final CacheProbe probe;
+    private final DryRun dryRun;
     private final Fetch fetch = new Fetch();
     private final Runnable walk = this::walk;
 
@@ -58,7 +58,7 @@ public final class Scrubber {
     public Scrubber(PageStore store) {
         trees = store.trees();
         pages = store.pages();
-        probe = new CacheProbe(pages);
+        dryRun = new DryRun(pages);
     }
 
     /**
@@ -71,14 +71,14 @@ public final class Scrubber {
         if (fetch.isWaiting()) {
             return false;
         }
-        if (!pages.cache().reads().hasReaders() || fetch.roundCount >= CacheProbe.ROUNDS_MAX) {
+        if (!pages.cache().reads().hasReaders() || fetch.roundCount >= DryRun.ROUNDS_MAX) {
             fetch.roundCount = 0;
             walk();
             return isPassComplete;
         }
         int stepTreeId = treeId;
         stepKey.set(resumeKey.bytes(), 0, resumeKey.length());
-        if (probe.runAlways(fetch, walk)) {
+        if (dryRun.runAlways(fetch, walk)) {
             return isPassComplete;
         }
         treeId = stepTreeId;
@@ -150,7 +150,7 @@ public final class Scrubber {
                 }
                 int length = ValueReference.length(b, p, i);
                 if (!(Page.isExtent(b, p, i) && scrubWithNeighbours(b, p, i))
-                        && (!pages.residency().isProbing() || ValueReference.fetch(pages, b, p, i))) {
+                        && (!pages.residency().isDryRun() || ValueReference.fetch(pages, b, p, i))) {
                     ValueReference.scrub(pages, b, p, i, value);
                 }
                 stepBytes += length;
@@ -169,7 +169,7 @@ public final class Scrubber {
             int joined = ValueReference.joinedLength(pages, b, p, index, JOINED_BYTES_MAX);
             joinedStart = position;
             joinedEnd = position + joined;
-            joinedState = joined > length ? probeJoined(position, joined) : Joined.SEPARATE;
+            joinedState = joined > length ? checkJoined(position, joined) : Joined.SEPARATE;
         }
         if (joinedState == Joined.CACHED) {
             pages.cache().onHit();
@@ -178,13 +178,13 @@ public final class Scrubber {
         return joinedState != Joined.SEPARATE;
     }
 
-    private Joined probeJoined(long position, int length) {
+    private Joined checkJoined(long position, int length) {
         if (pages.isCached(position, length)) {
             return Joined.CACHED;
         }
         int block = (int) (position / pages.blockBytes());
         int count = pages.blocksOfExtent(position, length);
-        if (!pages.residency().isProbing() || pages.cache().reads().hasFailure(block, count)) {
+        if (!pages.residency().isDryRun() || pages.cache().reads().hasFailure(block, count)) {
             return Joined.SEPARATE;
         }
         pages.cache().reads().request(fetch, block, count);

@@ -66,7 +66,7 @@ public final class SharedExtents {
     }
 
     /**
-     * Within a probe: requests the extent's blocks unless they are cached. Returns false, and requests nothing, if an
+     * Within a dry run: requests the extent's blocks unless they are cached. Returns false, and requests nothing, if an
      * {@link ExtentAccess} cannot use the place.
      */
     boolean fetch(ExtentPlace place) {

@@ -5,10 +5,10 @@ import java.util.BitSet;
 
 /**
  * Tracks which parts of a segment the disk can read. An unreadable part counts as damaged and must not be accessed
- * through the mapping. Each part is probed once, on first use.
+ * through the mapping. Each part is test-read once, on first use.
  */
 final class ReadableParts {
-    /** The unit of probing. */
+    /** The unit of a test read. */
     private static final int PART_LENGTH = 64 * 1024;
 
     /** The kernel's smallest read. One unreadable page leaves the rest of its part usable. */
@@ -16,7 +16,7 @@ final class ReadableParts {
 
     private final StoredFile file;
     private final int length;
-    private final BitSet probedParts = new BitSet();
+    private final BitSet testedParts = new BitSet();
     private final BitSet lostPages = new BitSet();
 
     ReadableParts(StoredFile file, int length) {
@@ -27,7 +27,7 @@ final class ReadableParts {
     boolean contains(int offset, int count) {
         int end = offset + count;
         for (int part = offset / PART_LENGTH; part * PART_LENGTH < end; part++) {
-            if (!probedParts.get(part)) {
+            if (!testedParts.get(part)) {
                 ask(part);
             }
         }
@@ -49,6 +49,6 @@ final class ReadableParts {
                 lostPages.set(at / PAGE_LENGTH, !file.isReadable(at, Math.min(PAGE_LENGTH, to - at)));
             }
         }
-        probedParts.set(part);
+        testedParts.set(part);
     }
 }

@@ -22,7 +22,7 @@ import java.util.List;
  * does not write.
  */
 final class WalScanner {
-    private static final int UNUSED_PROBE_LENGTH = 64 * 1024;
+    private static final int UNUSED_SAMPLE_LENGTH = 64 * 1024;
 
     private final List<WalSegment> segments;
     private final HeaderRing ring;
@@ -156,9 +156,9 @@ final class WalScanner {
         for (int i = current + 1; i < segments.size(); i++) {
             // A segment begins with short records: if its start holds none it was never used, and is not read further.
             WalSegment later = segments.get(i);
-            long atStart = findHeadersBeyond(later, WalDescriptor.SEGMENT_HEADER_LENGTH, UNUSED_PROBE_LENGTH);
+            long atStart = findHeadersBeyond(later, WalDescriptor.SEGMENT_HEADER_LENGTH, UNUSED_SAMPLE_LENGTH);
             if (atStart > 0) {
-                long further = findHeadersBeyond(later, UNUSED_PROBE_LENGTH, later.capacity());
+                long further = findHeadersBeyond(later, UNUSED_SAMPLE_LENGTH, later.capacity());
                 evidence = Math.max(evidence, Math.max(atStart, further));
             }
         }

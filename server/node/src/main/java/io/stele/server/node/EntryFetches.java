@@ -9,11 +9,11 @@ import java.util.Arrays;
 
 /**
  * While the store is cold, has the blocks of the next entries read, from the moment that they are appended. The reads
- * overlap each other, the fsync and the replication. An entry is probed against the state before the entries that
+ * overlap each other, the fsync and the replication. The dry run of an entry sees the state before the entries that
  * precede it; what those change is cached anyway.
  */
 final class EntryFetches {
-    /** How far beyond the applied index entries are probed. */
+    /** How far beyond the applied index entries get a dry run. */
     private static final int ENTRIES_MAX = 256;
 
     private final ReplicatedLog log;
@@ -31,7 +31,7 @@ final class EntryFetches {
         this.time = time;
     }
 
-    /** Probes the entries that are new or whose reads have ended; returns how many. */
+    /** Does a dry run of the entries that are new or whose reads have ended; returns how many. */
     int doWork() {
         if (log.appendedIndex() <= state.machine().appliedIndex()
                 || !state.machine().isCold()) {
@@ -45,7 +45,7 @@ final class EntryFetches {
         for (long logIndex = from; logIndex <= to; logIndex++) {
             Slot slot = slot(logIndex);
             if (!slot.isReady && !slot.fetch.isWaiting() && slot.term >= 0) {
-                probe(slot);
+                dryRun(slot);
                 workCount++;
                 if (time.quota().isUsedUp(beganNs, time.source().nanoTime())) {
                     break;
@@ -63,12 +63,12 @@ final class EntryFetches {
         forgetReplacedEntries();
         Slot slot = slot(logIndex);
         if (!slot.isReady && !slot.fetch.isWaiting()) {
-            probe(slot);
+            dryRun(slot);
         }
         return slot.isReady;
     }
 
-    private void probe(Slot slot) {
+    private void dryRun(Slot slot) {
         log.read(slot.logIndex, entry);
         boolean isAwaited = log.status().isLeader(); // the leader answers forwarded writes too
         slot.isReady = state.machine()

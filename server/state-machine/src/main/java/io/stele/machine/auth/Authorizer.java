@@ -63,7 +63,7 @@ public final class Authorizer {
                 type == RequestType.MEMBER_LIST && principal.equals(Principal.CERTIFIED)
                         ? null
                         : ApiError.USER_NAME_EMPTY;
-            case PROBE -> allowIf(type.permission() == Permission.USER_OR_PROBE || isCount(type));
+            case MONITOR -> allowIf(type.permission() == Permission.USER_OR_MONITOR || isCount(type));
             case USER, JWT_USER -> checkUser(principal, type.permission());
         };
     }
@@ -168,7 +168,7 @@ public final class Authorizer {
     /** As in etcd, a valid certificate whose common name is no user still counts as authenticated. */
     private ApiError checkUnknownUser(Permission permission) {
         return switch (permission) {
-            case PUBLIC, USER, USER_OR_PROBE -> null;
+            case PUBLIC, USER, USER_OR_MONITOR -> null;
             case ALARM -> isAlarmList() ? null : ApiError.USER_NOT_FOUND;
             case ROOT, AUTH_READ -> ApiError.USER_NOT_FOUND;
             case INTERNAL, KEYS, WATCH, LEASE_REVOKE, LEASE_KEEP_ALIVE, LEASE_TIME_TO_LIVE, ACCESS_CHECK ->
@@ -178,7 +178,7 @@ public final class Authorizer {
 
     private boolean allows(Principal principal, Grants grants, Permission permission) {
         return switch (permission) {
-            case PUBLIC, USER, USER_OR_PROBE -> true;
+            case PUBLIC, USER, USER_OR_MONITOR -> true;
             case ROOT, INTERNAL -> false;
             case KEYS -> keys.allowsOperations(grants, request);
             case WATCH -> keys.coversRange(grants.readable(), request);

@@ -19,7 +19,7 @@ public record Principal(Kind kind, String user, long authRevision) {
     public static final Principal INTERNAL = new Principal(Kind.INTERNAL, "", 0);
 
     /** A health check, or a member on the peer port. It may read the status and the member list, and count keys. */
-    public static final Principal PROBE = new Principal(Kind.PROBE, "", 0);
+    public static final Principal MONITOR = new Principal(Kind.MONITOR, "", 0);
 
     /** Bytes of the longest user name that can authenticate. */
     public static final int USER_LENGTH_MAX = 1024;
@@ -32,7 +32,7 @@ public record Principal(Kind kind, String user, long authRevision) {
         USER,
         /** By JWT. As in etcd, its access to keys ends with the next change of any user or role. */
         JWT_USER,
-        PROBE
+        MONITOR
     }
 
     public static Principal user(String name, long authRevision) {

@@ -32,7 +32,7 @@ public final class PrincipalEntry {
             Principal.Kind.INTERNAL,
             Principal.Kind.USER,
             Principal.Kind.JWT_USER,
-            Principal.Kind.PROBE);
+            Principal.Kind.MONITOR);
 
     public static final int KIND_CODE_MAX = KINDS.size() - 1;
 

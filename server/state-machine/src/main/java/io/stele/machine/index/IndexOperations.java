@@ -157,7 +157,7 @@ public final class IndexOperations {
         catalog.save(index);
     }
 
-    /** In a probe: the keys and values that {@link #build} reads. */
+    /** In a dry run: the keys and values that {@link #build} reads. */
     public void fetchBuild(MessageSequence request) {
         Index index = catalog.building();
         if (index != null) {

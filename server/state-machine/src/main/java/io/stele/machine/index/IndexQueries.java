@@ -70,7 +70,7 @@ public final class IndexQueries {
         return scannedCount;
     }
 
-    /** In a probe, instead of {@link #open}: what the query's first slice reads. */
+    /** In a dry run, instead of {@link #open}: what the query's first slice reads. */
     public void fetchFirst(MessageSequence request, int bytes) {
         request.decode(decoder);
         Selection selection = Selection.of(catalog, request);
@@ -83,7 +83,7 @@ public final class IndexQueries {
     }
 
     boolean fetchSlice(SelectScan scan, Fetch fetch, int bytes) {
-        return !space.prefetcher.probe.isCold() || space.prefetcher.run(fetch, () -> slice().fetch(scan, bytes));
+        return !space.prefetcher.dryRun.isCold() || space.prefetcher.run(fetch, () -> slice().fetch(scan, bytes));
     }
 
     void runSlice(SelectScan scan, ReplyEncoder reply, int bytes) {

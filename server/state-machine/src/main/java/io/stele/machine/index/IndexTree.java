@@ -60,7 +60,7 @@ final class IndexTree {
         return tree.get(key, 0, keyLength, value) ? value : null;
     }
 
-    /** In a probe: what adding or removing the entry reads. */
+    /** In a dry run: what adding or removing the entry reads. */
     void fetch() {
         tree.fetchForRemoval(key, 0, keyLength, 1);
     }

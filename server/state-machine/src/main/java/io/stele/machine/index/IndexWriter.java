@@ -8,7 +8,7 @@ import io.stele.machine.label.LabelExtractor;
 import io.stele.machine.label.Labels;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.layout.Slice;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -112,7 +112,7 @@ final class IndexWriter implements KeyObserver {
     }
 
     @Override
-    public void fetchChange(CacheProbe probe, DirectBuffer key, int offset, int length, Slice value) {
+    public void fetchChange(DryRun dryRun, DirectBuffer key, int offset, int length, Slice value) {
         Index index = catalog.containing(key, offset, length);
         if (index == null) {
             return;
@@ -132,7 +132,7 @@ final class IndexWriter implements KeyObserver {
         tree.fetch();
         for (LabelRecord record : List.of(before, after)) {
             for (int i = record.computeTerms() - 1; i >= 0; i--) {
-                probe.attempt(tree.at(index, record.term(i), key, offset, length)::fetch);
+                dryRun.attempt(tree.at(index, record.term(i), key, offset, length)::fetch);
             }
         }
         tree.atMarker(key, offset, length).fetch();

@@ -72,7 +72,7 @@ final class SelectSlice {
         }
     }
 
-    /** In a probe: runs the slice without a reply, and puts the query back where it was. */
+    /** In a dry run: runs the slice without a reply, and puts the query back where it was. */
     void fetch(SelectScan of, int bytes) {
         byte[] nextKey = of.nextKey;
         long matchCount = of.matchCount;
@@ -164,7 +164,7 @@ final class SelectSlice {
         if (reply != null) {
             consider(buffer, offset, length, known);
         } else {
-            space.prefetcher.probe.attempt(() -> consider(buffer, offset, length, known));
+            space.prefetcher.dryRun.attempt(() -> consider(buffer, offset, length, known));
         }
     }
 

@@ -94,18 +94,18 @@ public final class CompactedVersions {
         return remove(countMax);
     }
 
-    /** In a probe: what {@link #purge} reads. */
+    /** In a dry run: what {@link #purge} reads. */
     void fetchPurge(Prefetcher prefetcher, int countMax) {
         boolean on = cursor.first();
         for (int i = 0; on && i < prefetcher.lead(countMax) && !prefetcher.isExhausted(); i++, on = cursor.next()) {
             key.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
-            prefetcher.probe.attempt(() -> revisions.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
-            prefetcher.probe.attempt(() -> listed.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
+            prefetcher.dryRun.attempt(() -> revisions.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
+            prefetcher.dryRun.attempt(() -> listed.fetchForRemoval(key, 0, KEY_LENGTH, countMax));
         }
     }
 
     /**
-     * In a probe: what {@link #discardFound} reads for a version, as one of about {@code count} in its leaf. The
+     * In a dry run: what {@link #discardFound} reads for a version, as one of about {@code count} in its leaf. The
      * version's listed neighbours may go with it.
      */
     void fetchDiscard(long main, int sub, int count) {

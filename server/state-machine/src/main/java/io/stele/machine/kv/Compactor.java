@@ -6,7 +6,7 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.RevisionView;
 import io.stele.machine.record.TombstoneDescriptor;
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.layout.Slice;
@@ -154,7 +154,7 @@ public final class Compactor {
             if (main > target) {
                 break;
             }
-            prefetcher.probe.attempt(() -> fetchVersion(main, sub, target, budget));
+            prefetcher.dryRun.attempt(() -> fetchVersion(main, sub, target, budget));
             on = revisionCursor.next();
         }
         return count;
@@ -162,13 +162,13 @@ public final class Compactor {
 
     private void fetchVersion(long main, int sub, long target, int budget) {
         VersionSummary.header(revisionCursor, content);
-        CacheProbe probe = space.prefetcher.probe;
+        DryRun dryRun = space.prefetcher.dryRun;
         if (content.previousMain() != 0 && content.previousMain() < target) {
-            probe.attempt(() -> space.compacted.fetchDiscard(content.previousMain(), content.previousSub(), budget));
+            dryRun.attempt(() -> space.compacted.fetchDiscard(content.previousMain(), content.previousSub(), budget));
         }
         if (content.isTombstone() && main < target) {
-            probe.attempt(() -> space.compacted.fetchDiscard(main, sub, budget));
-            probe.attempt(() -> space.tombstones.fetchForRemoval(
+            dryRun.attempt(() -> space.compacted.fetchDiscard(main, sub, budget));
+            dryRun.attempt(() -> space.tombstones.fetchForRemoval(
                     content.buffer(), content.keyOffset(), content.keyLength(), budget));
         }
         space.observer().fetchSwept(content.buffer(), content.keyOffset(), content.keyLength());

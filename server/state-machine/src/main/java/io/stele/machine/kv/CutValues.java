@@ -100,8 +100,8 @@ public final class CutValues implements SlicedRead {
     public boolean fetch(Fetch fetch, int bytes) {
         Value value = values.element();
         Prefetcher lookups = space.prefetcher;
-        return !lookups.probe.isCold()
-                || lookups.run(fetch, () -> lookups.probe.attempt(() -> lookups.version(value.main, value.sub)));
+        return !lookups.dryRun.isCold()
+                || lookups.run(fetch, () -> lookups.dryRun.attempt(() -> lookups.version(value.main, value.sub)));
     }
 
     @Override

@@ -91,10 +91,10 @@ public final class HistoryReader {
         return space.prefetcher.run(fetch, lookups);
     }
 
-    /** In a probe: a version, which need not exist any more. */
+    /** In a dry run: a version, which need not exist any more. */
     public void fetchVersion(long main, int sub) {
         if (!space.prefetcher.isExhausted()) {
-            space.prefetcher.probe.attempt(() -> space.prefetcher.version(main, sub));
+            space.prefetcher.dryRun.attempt(() -> space.prefetcher.version(main, sub));
         }
     }
 

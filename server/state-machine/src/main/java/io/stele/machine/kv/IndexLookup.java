@@ -19,7 +19,7 @@ final class IndexLookup {
         extents = space.newExtentAccess();
     }
 
-    /** In a probe: requests what {@link #answer} reads from the page store. False if the index has no answer. */
+    /** In a dry run: requests what {@link #answer} reads from the page store. False if the index has no answer. */
     boolean fetch(RangeQuery query, long revision) {
         return find(query.range(), revision)
                 && (!lacksValue(query) || (entry.hasPlace() && extents.fetch(entry.place(place))));

@@ -1,7 +1,7 @@
 package io.stele.machine.kv;
 
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
 
@@ -13,9 +13,9 @@ public interface KeyObserver {
     /** Compaction has reached this change of a key: no read asks for an earlier revision. May be called again. */
     void onSwept(long revision, DirectBuffer key, int offset, int length);
 
-    /** In a probe: what {@link #onChange} reads. {@code value} is null for a deletion. */
-    void fetchChange(CacheProbe probe, DirectBuffer key, int offset, int length, Slice value);
+    /** In a dry run: what {@link #onChange} reads. {@code value} is null for a deletion. */
+    void fetchChange(DryRun dryRun, DirectBuffer key, int offset, int length, Slice value);
 
-    /** In a probe: what {@link #onSwept} reads. */
+    /** In a dry run: what {@link #onSwept} reads. */
     void fetchSwept(DirectBuffer key, int offset, int length);
 }

@@ -10,7 +10,7 @@ import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
 import org.agrona.DirectBuffer;
@@ -107,13 +107,13 @@ public final class LeaseTable {
         }
     }
 
-    /** In a probe: what {@link #move} reads. */
-    void fetchMove(CacheProbe probe, DirectBuffer key, int offset, int length, long from, long to) {
+    /** In a dry run: what {@link #move} reads. */
+    void fetchMove(DryRun dryRun, DirectBuffer key, int offset, int length, long from, long to) {
         if (from != 0) {
-            probe.attempt(() -> fetchAttachment(key, offset, length, from));
+            dryRun.attempt(() -> fetchAttachment(key, offset, length, from));
         }
         if (to != 0) {
-            probe.attempt(() -> fetchAttachment(key, offset, length, to));
+            dryRun.attempt(() -> fetchAttachment(key, offset, length, to));
         }
     }
 
@@ -123,7 +123,7 @@ public final class LeaseTable {
         tree.fetchForRemoval(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH + length, 1);
     }
 
-    /** In a probe: what reading, adding or removing a lease reads. */
+    /** In a dry run: what reading, adding or removing a lease reads. */
     public void fetch(long leaseId) {
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.LEASE, leaseId);
         tree.fetchForRemoval(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH, 1);

@@ -4,7 +4,7 @@ import io.stele.machine.record.KeyBatch;
 import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.RevisionView;
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.layout.Slice;
 import io.stele.transport.ApiError;
@@ -102,7 +102,7 @@ public final class Operations {
         }
     }
 
-    /** In a probe: what {@link #checkPut} and {@link #put} read. */
+    /** In a dry run: what {@link #checkPut} and {@link #put} read. */
     public void fetchPut(MessageSequence sequence, boolean hasReply) {
         DirectBuffer buffer = sequence.buffer();
         put.wrap(sequence);
@@ -111,16 +111,16 @@ public final class Operations {
         int keyOffset = put.key().offset();
         int valueOffset = put.value().offset();
         Slice value = new Slice().wrap(buffer, valueOffset, put.value().length());
-        CacheProbe probe = space.prefetcher.probe;
+        DryRun dryRun = space.prefetcher.dryRun;
         if (put.lease() != 0) {
-            probe.attempt(() -> leases.exists(put.lease()));
+            dryRun.attempt(() -> leases.exists(put.lease()));
         }
-        probe.attempt(() -> space.observer().fetchChange(probe, buffer, keyOffset, keyLength, value));
+        dryRun.attempt(() -> space.observer().fetchChange(dryRun, buffer, keyOffset, keyLength, value));
         boolean readsValue = flags.ignoreValue() || (flags.previous() && hasReply);
         space.prefetcher.put(buffer, keyOffset, keyLength, flags.ignoreLease() ? null : put.lease(), readsValue);
     }
 
-    /** In a probe: what {@link #deleteRange} reads. */
+    /** In a dry run: what {@link #deleteRange} reads. */
     public void fetchDeleteRange(MessageSequence sequence, boolean hasReply) {
         boolean readsValues = decodeDelete(sequence) && hasReply;
         Prefetcher prefetcher = space.prefetcher;
@@ -131,7 +131,7 @@ public final class Operations {
         long bytesEnd = prefetcher.valueBytes() + MachineLimits.SLICE_LENGTH; // further values are read in slices
         prefetcher.liveKeys(range, range.buffer(), range.keyOffset(), range.keyLength(), (key, newest) -> {
             boolean readsValue = readsValues && prefetcher.valueBytes() < bytesEnd;
-            prefetcher.probe.attempt(
+            prefetcher.dryRun.attempt(
                     () -> prefetcher.deletion(key.buffer(), key.offset(), key.length(), readsValue, Short.MAX_VALUE));
             return true;
         });

@@ -173,9 +173,9 @@ public final class OutlinedReply implements SlicedRead {
         }
     }
 
-    /** While the store is cold, each source is probed before it is read. */
+    /** While the store is cold, each source gets a dry run before it is read. */
     private boolean goesOn(long rowCount) {
-        return !hasSource || (rowCount < rowsPerSlice && !space.prefetcher.probe.isCold());
+        return !hasSource || (rowCount < rowsPerSlice && !space.prefetcher.dryRun.isCold());
     }
 
     private boolean step(ReplyEncoder reply, int bytes) {
@@ -187,7 +187,7 @@ public final class OutlinedReply implements SlicedRead {
         return false;
     }
 
-    /** Reads nothing from the store, so that a probe can come first. */
+    /** Reads nothing from the store, so that a dry run can come first. */
     private void openNextSource() {
         scan.close();
         headsBegin = sequence.position();

@@ -31,14 +31,14 @@ public final class PointReads {
         readTrees(query, revision, at, reply);
     }
 
-    /** In a probe: what {@link #read} reads from the page store. */
+    /** In a dry run: what {@link #read} reads from the page store. */
     public void fetch(RangeQuery query) {
         long revision = query.revisionOr(space.revision());
         if (revision > space.revision() || revision < space.compactRevision()) {
             return;
         }
         if (lookup.fetch(query, revision)) {
-            space.prefetcher.probe.repeatAfterWait(); // the index may drop the entry meanwhile
+            space.prefetcher.dryRun.repeatAfterWait(); // the index may drop the entry meanwhile
         } else {
             KeyRange key = query.range();
             boolean wantsValue = !query.keysOnly && !query.countOnly;

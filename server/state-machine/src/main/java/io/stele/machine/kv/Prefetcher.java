@@ -5,7 +5,7 @@ import io.stele.machine.record.KeyRecord;
 import io.stele.machine.record.RevisionDescriptor;
 import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.io.Fetch;
 import io.stele.storage.page.layout.Slice;
@@ -13,14 +13,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The lookups in the key space that operations are made of, for a {@link CacheProbe}. They change no state and no
+ * The lookups in the key space that operations are made of, for a {@link DryRun}. They change no state and no
  * reply. Each operation's class has a {@code fetch} method that combines them.
  */
 public final class Prefetcher {
     /** Once a sliced read has to wait, it requests this many slices, so that the disk gets many reads at a time. */
     private static final int LEAD_SLICES = 8;
 
-    /** Bound the time of one probe, and the cache that it fills. A longer operation reads the rest itself. */
+    /** Bound the time of one dry run, and the cache that it fills. A longer operation reads the rest itself. */
     private static final int ROWS_MAX = 16 * 1024;
 
     private static final long BYTES_MAX = 64L * 1024 * 1024;
@@ -31,7 +31,7 @@ public final class Prefetcher {
         boolean onRow(Slice key, KeyRecord newest);
     }
 
-    public final CacheProbe probe;
+    public final DryRun dryRun;
 
     private final KeySpace space;
     private final Cursor keys;
@@ -49,41 +49,41 @@ public final class Prefetcher {
 
     Prefetcher(PageStore store, KeySpace space) {
         this.space = space;
-        probe = store.newProbe();
+        dryRun = store.newDryRun();
         keys = space.keys.cursor();
         tombstones = space.tombstones.cursor();
         revisions = space.revisions.cursor();
     }
 
-    /** See {@link CacheProbe#run}. */
+    /** See {@link DryRun#run}. */
     public boolean run(Fetch fetch, Runnable lookups) {
         rowCount = 0;
         valueBytes = 0;
-        return probe.run(fetch, lookups);
+        return dryRun.run(fetch, lookups);
     }
 
-    /** Whether this probe should look at nothing more. */
+    /** Whether this dry run should look at nothing more. */
     public boolean isExhausted() {
-        return rowCount >= ROWS_MAX || valueBytes >= BYTES_MAX || probe.isFull();
+        return rowCount >= ROWS_MAX || valueBytes >= BYTES_MAX || dryRun.isFull();
     }
 
-    /** Bytes of the versions that this probe has found. */
+    /** Bytes of the versions that this dry run has found. */
     public long valueBytes() {
         return valueBytes;
     }
 
-    /** How many bytes or rows a probe looks at for a slice of {@code count}. */
+    /** How many bytes or rows a dry run looks at for a slice of {@code count}. */
     public long lead(long count) {
-        return probe.hasMissed() ? count * LEAD_SLICES : count;
+        return dryRun.hasMissed() ? count * LEAD_SLICES : count;
     }
 
     /**
-     * Whether a slice that began without a probe should end after this many rows, because they have waited for the
+     * Whether a slice that began without a dry run should end after this many rows, because they have waited for the
      * disk. That is asked after 4, 16, 64 and so on, which keeps its cost low.
      */
     public boolean shouldEndSlice(int rowCount) {
         boolean isPowerOfFour = Integer.bitCount(rowCount) == 1 && Integer.numberOfTrailingZeros(rowCount) % 2 == 0;
-        return rowCount > 1 && isPowerOfFour && probe.hasTurnedCold();
+        return rowCount > 1 && isPowerOfFour && dryRun.hasTurnedCold();
     }
 
     /** A version with its value. */
@@ -162,7 +162,7 @@ public final class Prefetcher {
         long rowsEnd = rowCount + count;
         long bytesEnd = valueBytes + bytes;
         liveKeys(range, range.buffer(), range.keyOffset(), range.keyLength(), (key, newest) -> {
-            probe.attempt(() -> version(newest.modRevision, newest.modSubRevision));
+            dryRun.attempt(() -> version(newest.modRevision, newest.modSubRevision));
             return rowCount < rowsEnd && valueBytes < bytesEnd;
         });
     }
@@ -174,8 +174,8 @@ public final class Prefetcher {
 
     /** Every write appends to this leaf, so one lookup serves many writes. */
     private void lastRevisionLeaf() {
-        if (lastLeafGeneration != probe.generation() && probe.attempt(revisions::last)) {
-            lastLeafGeneration = probe.generation();
+        if (lastLeafGeneration != dryRun.generation() && dryRun.attempt(revisions::last)) {
+            lastLeafGeneration = dryRun.generation();
         }
     }
 
@@ -188,7 +188,7 @@ public final class Prefetcher {
             KeyDescriptor.decode(slice, record);
             oldLease = record.lease;
             if (readsValue) {
-                probe.attempt(() -> version(record.modRevision, record.modSubRevision));
+                dryRun.attempt(() -> version(record.modRevision, record.modSubRevision));
             }
         } else if (space.tombstones.fetchForRemoval(key, offset, length, 1)) {
             TombstoneDescriptor.decode(space.tombstones.foundValue(slice), record);
@@ -196,7 +196,7 @@ public final class Prefetcher {
             older = null;
         }
         if (lease != null && lease != oldLease) {
-            space.leases.fetchMove(probe, key, offset, length, oldLease, lease);
+            space.leases.fetchMove(dryRun, key, offset, length, oldLease, lease);
         }
         space.chain.extend(older, next);
     }
@@ -204,14 +204,14 @@ public final class Prefetcher {
     /** What the deletion of a key reads, as one of about {@code neighbourCount} in its leaf. */
     public void deletion(DirectBuffer key, int offset, int length, boolean readsValue, int neighbourCount) {
         lastRevisionLeaf();
-        probe.attempt(() -> space.tombstones.get(key, offset, length, null));
-        probe.attempt(() -> space.observer().fetchChange(probe, key, offset, length, null));
+        dryRun.attempt(() -> space.tombstones.get(key, offset, length, null));
+        dryRun.attempt(() -> space.observer().fetchChange(dryRun, key, offset, length, null));
         if (space.keys.fetchForRemoval(key, offset, length, neighbourCount)) {
             KeyDescriptor.decode(space.keys.foundValue(slice), record);
             if (readsValue) {
-                probe.attempt(() -> version(record.modRevision, record.modSubRevision));
+                dryRun.attempt(() -> version(record.modRevision, record.modSubRevision));
             }
-            space.leases.fetchMove(probe, key, offset, length, record.lease, 0);
+            space.leases.fetchMove(dryRun, key, offset, length, record.lease, 0);
             space.chain.extend(record, next);
         }
     }

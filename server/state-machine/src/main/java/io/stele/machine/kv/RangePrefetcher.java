@@ -6,7 +6,7 @@ import io.stele.storage.page.layout.Slice;
 import io.stele.transport.codec.SortTarget;
 import org.agrona.DirectBuffer;
 
-/** The lookups of a range's next slice, for a probe. */
+/** The lookups of a range's next slice, for a dry run. */
 final class RangePrefetcher {
     private final KeySpace space;
     private final Prefetcher prefetcher;
@@ -23,7 +23,7 @@ final class RangePrefetcher {
     private long bytesBegin;
     private long bytesMax;
     private long keyBytes;
-    /** The live key at which the probe stopped; null if it reached the end of the range. */
+    /** The live key at which the dry run stopped; null if it reached the end of the range. */
     private Slice lastKey;
 
     RangePrefetcher(KeySpace space) {
@@ -36,7 +36,7 @@ final class RangePrefetcher {
      *
      * @param pairsLeft the rows that the scan still wants
      * @param isCounted whether the count is known, so that the scan ends after those rows
-     * @param isWhole whether a sorted range is delivered without another probe
+     * @param isWhole whether a sorted range is delivered without another dry run
      */
     RangePrefetcher of(RangeQuery newQuery, long atRevision, long pairsLeft, boolean isCounted, boolean isWhole) {
         query = newQuery;
@@ -103,9 +103,9 @@ final class RangePrefetcher {
 
     private void fetchVersion(KeyRecord newest) {
         if (wantsValues && !isMeasuring) {
-            prefetcher.probe.attempt(() -> prefetcher.versionAt(newest, revision, true));
+            prefetcher.dryRun.attempt(() -> prefetcher.versionAt(newest, revision, true));
         } else {
-            prefetcher.probe.attempt(() -> prefetcher.headerAt(newest, revision));
+            prefetcher.dryRun.attempt(() -> prefetcher.headerAt(newest, revision));
         }
     }
 

@@ -166,7 +166,7 @@ public final class RangeScan implements SlicedRead {
         return mayBePage ? pageCounts.count(query.range(), atRevision) : count;
     }
 
-    /** In a probe, instead of {@link #open}: what that and the first slice read. */
+    /** In a dry run, instead of {@link #open}: what that and the first slice read. */
     public void fetchFirst(int bytes) {
         fetchFromStart(limits.scanRowsPerSlice(), bytes, false);
     }
@@ -183,7 +183,7 @@ public final class RangeScan implements SlicedRead {
             return;
         }
         knownCount = 0; // unless the count proves to be unknown
-        space.prefetcher.probe.attempt(() -> knownCount = countWithoutScan(at));
+        space.prefetcher.dryRun.attempt(() -> knownCount = countWithoutScan(at));
         if (!query.countOnly || knownCount < 0) {
             long wanted = query.isSorted() ? query.sortedRowsWanted() : query.pairLimit;
             prefetcher
@@ -194,7 +194,7 @@ public final class RangeScan implements SlicedRead {
 
     @Override
     public boolean fetch(Fetch fetch, int bytes) {
-        return !space.prefetcher.probe.isCold() || space.prefetcher.run(fetch, () -> fetchNext(bytes));
+        return !space.prefetcher.dryRun.isCold() || space.prefetcher.run(fetch, () -> fetchNext(bytes));
     }
 
     private void fetchNext(int bytes) {
@@ -226,9 +226,9 @@ public final class RangeScan implements SlicedRead {
     private void fetchVersion(long main, int sub) {
         Prefetcher lookups = space.prefetcher;
         if (isMeasuring || query.keysOnly) {
-            lookups.probe.attempt(() -> lookups.header(main, sub));
+            lookups.dryRun.attempt(() -> lookups.header(main, sub));
         } else {
-            lookups.probe.attempt(() -> lookups.version(main, sub));
+            lookups.dryRun.attempt(() -> lookups.version(main, sub));
         }
     }
 
@@ -451,7 +451,7 @@ public final class RangeScan implements SlicedRead {
     private void sort(ReplyEncoder reply, int bytesEnd, int steps) {
         if (state == State.SORTING && sortedRows.sort(steps)) {
             state = State.SORTED;
-            if (!space.prefetcher.probe.isCold()) { // or else after a probe
+            if (!space.prefetcher.dryRun.isCold()) { // or else after a dry run
                 deliverSorted(reply, bytesEnd, steps);
             }
         }

@@ -110,7 +110,7 @@ public final class RowCursor {
         seek(resumeKey, 0, keyLength);
     }
 
-    /** In a probe: looks up the rows after the saved position. */
+    /** In a dry run: looks up the rows after the saved position. */
     void fetchResumed(RangePrefetcher prefetcher, int rows, int bytes) {
         prefetcher.rows(resumeKey, 0, keyLength, rows, bytes);
     }

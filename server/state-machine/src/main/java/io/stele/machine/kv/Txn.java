@@ -96,7 +96,7 @@ public final class Txn {
         }
     }
 
-    /** In a probe: what the transaction reads. Where a comparison cannot be evaluated yet, it is taken to hold. */
+    /** In a dry run: what the transaction reads. Where a comparison cannot be evaluated yet, it is taken to hold. */
     public void fetch(DirectBuffer request, int offset, int length, boolean hasReply) {
         yieldHook = YieldHook.NONE;
         buffer = request;
@@ -113,8 +113,8 @@ public final class Txn {
         for (long i = txn.compareCount(); i > 0; i--) {
             sequence.next(CompareDecoder.TEMPLATE_ID);
             if (succeeded && !prefetcher.isExhausted()) {
-                prefetcher.probe.attempt(this::fetchCompare);
-                succeeded = prefetcher.probe.hasMissed() || prefetcher.isExhausted() || holds();
+                prefetcher.dryRun.attempt(this::fetchCompare);
+                succeeded = prefetcher.dryRun.hasMissed() || prefetcher.isExhausted() || holds();
             }
         }
         skip(succeeded ? 0 : successes);
@@ -123,7 +123,7 @@ public final class Txn {
             if (sequence.templateId() == TxnRequestDecoder.TEMPLATE_ID) {
                 fetchParts(hasReply);
             } else if (!prefetcher.isExhausted()) {
-                prefetcher.probe.attempt(() -> fetchOperation(hasReply));
+                prefetcher.dryRun.attempt(() -> fetchOperation(hasReply));
             }
         }
         skip(succeeded ? failures : 0);

@@ -140,7 +140,7 @@ public final class LeaseOperations {
         observer.onEnded(leaseId);
     }
 
-    /** In a probe: what a grant, a revocation or an expiry reads. Of a lease's keys it covers the first batch. */
+    /** In a dry run: what a grant, a revocation or an expiry reads. Of a lease's keys it covers the first batch. */
     public void fetch(MessageSequence request, long logIndex) {
         if (request.templateId() == LeaseGrantRequestDecoder.TEMPLATE_ID) {
             request.decode(grant);
@@ -151,12 +151,12 @@ public final class LeaseOperations {
                 ? request.decode(revoke).leaseId()
                 : request.decode(expire).leaseId();
         Prefetcher prefetcher = space.prefetcher;
-        prefetcher.probe.attempt(() -> leases.fetch(leaseId));
+        prefetcher.dryRun.attempt(() -> leases.fetch(leaseId));
         leases.collectKeys(leaseId, batch);
         for (int i = 0; i < batch.count(); i++) {
             int offset = batch.offset(i);
             int length = batch.length(i);
-            prefetcher.probe.attempt(() -> prefetcher.deletion(batch.buffer(), offset, length, false, 1));
+            prefetcher.dryRun.attempt(() -> prefetcher.deletion(batch.buffer(), offset, length, false, 1));
         }
     }
 

@@ -6,8 +6,8 @@ public enum Permission {
     PUBLIC,
     /** Any authenticated user. */
     USER,
-    /** Any authenticated user, a health probe, or a member on the peer port. */
-    USER_OR_PROBE,
+    /** Any authenticated user, a health check, or a member on the peer port. */
+    USER_OR_MONITOR,
     ROOT,
     /** Only a member itself. */
     INTERNAL,

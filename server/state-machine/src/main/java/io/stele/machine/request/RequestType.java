@@ -252,7 +252,7 @@ public enum RequestType {
             RouteRule.BY_MEMBER_LIST_FLAG,
             Availability.DISCOVERY,
             Validator.NONE,
-            Permission.USER_OR_PROBE,
+            Permission.USER_OR_MONITOR,
             Effect.NONE,
             QuotaCost.NONE),
     MEMBER_CHANGE(
@@ -288,7 +288,7 @@ public enum RequestType {
             RouteRule.LOCAL,
             Availability.ALWAYS_ON_ANY_PORT,
             Validator.NONE,
-            Permission.USER_OR_PROBE,
+            Permission.USER_OR_MONITOR,
             Effect.NONE,
             QuotaCost.NONE),
     METRICS(
@@ -460,7 +460,7 @@ public enum RequestType {
             RouteRule.LOCAL,
             Availability.PEERS,
             Validator.NONE,
-            Permission.USER_OR_PROBE,
+            Permission.USER_OR_MONITOR,
             Effect.NONE,
             QuotaCost.NONE),
     DIAGNOSTICS(

@@ -194,14 +194,14 @@ public final class Pages {
         }
     }
 
-    /** Ends a probe's lookup at a page that is not cached. */
+    /** Ends a dry run's lookup at a page that is not cached. */
     private void requirePage(int block, int treeId) {
-        if (residency.isProbing() && !residency.fetchPage(block, treeId)) {
+        if (residency.isDryRun() && !residency.fetchPage(block, treeId)) {
             throw NotCached.INSTANCE;
         }
     }
 
-    /** Without a probe, an uncached range would come back one page fault at a time. */
+    /** Without a dry run, an uncached range would come back one page fault at a time. */
     private void readIfLong(int block, int length) {
         if (length > 2 * blockBytes && cache.isCold() && !file.isCached(block, ((length - 1) >> blockShift) + 1)) {
             checkReadable(block, length);
@@ -213,7 +213,7 @@ public final class Pages {
         return block < 0 ? 0 : Math.max(0, Math.min(usualBytes[treeId] >> blockShift, blockCount - block));
     }
 
-    /** In a probe: whether an extent or run is cached; if not, requests it. Its reader reports a bad position. */
+    /** In a dry run: whether an extent or run is cached; if not, requests it. Its reader reports a bad position. */
     public boolean fetchValue(long position, int length, boolean isExtent) {
         long first = position >> blockShift;
         long end = (position + length + blockBytes - 1) >> blockShift;
@@ -233,7 +233,7 @@ public final class Pages {
         int expected = verified.contains(block) ? table.pageCrc(block) : crc;
         if (expected == 0) {
             checkWhole(block);
-        } else if (residency.isProbing() && verified.contains(block)) { // the probe has found it cached
+        } else if (residency.isDryRun() && verified.contains(block)) { // the dry run has found it cached
             verifyCached(block, expected, treeId, level);
         } else {
             verify(block, expected, treeId, level);
@@ -408,16 +408,16 @@ public final class Pages {
     /**
      * Points at an extent and verifies it.
      *
-     * @param probesDisk whether to read it with a system call first even if it was read before
+     * @param testsDisk whether to read it with a system call first even if it was read before
      */
-    public Slice readExtent(long position, int length, int crc, boolean probesDisk, Slice into) {
+    public Slice readExtent(long position, int length, int crc, boolean testsDisk, Slice into) {
         int block = (int) (position >> blockShift);
         int skipped = (int) position & (blockBytes - 1);
         int count = blocksOfExtent(position, length);
         PageChecksum checksum = unwrittenChecksum;
         awaitValues();
         if (unwritten == null || !unwritten.read(position, length, into)) {
-            if (!probesDisk && !isFrozen() && verified.containsAll(block, count)) {
+            if (!testsDisk && !isFrozen() && verified.containsAll(block, count)) {
                 readIfLong(block, count << blockShift);
             } else if (file.isReadableAt(position, length)) {
                 verified.add(block, isFrozen() ? 0 : count);

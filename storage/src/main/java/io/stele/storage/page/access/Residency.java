@@ -11,7 +11,7 @@ public final class Residency {
     private final PageFile file;
     private final PageCachePolicy cache;
 
-    /** Null except during a {@link CacheProbe}. */
+    /** Null except during a {@link DryRun}. */
     private Fetch fetch;
 
     Residency(Pages pages, PageFile file, PageCachePolicy cache) {
@@ -21,7 +21,7 @@ public final class Residency {
     }
 
     void begin(Fetch newFetch) {
-        assert fetch == null : "probes do not nest";
+        assert fetch == null : "dry runs do not nest";
         fetch = newFetch;
     }
 
@@ -29,7 +29,7 @@ public final class Residency {
         fetch = null;
     }
 
-    public boolean isProbing() {
+    public boolean isDryRun() {
         return fetch != null;
     }
 
@@ -68,7 +68,7 @@ public final class Residency {
         return isCached;
     }
 
-    /** Requests some children of a branch, which need not be verified. Outside a probe nothing waits for them. */
+    /** Requests some children of a branch, which need not be verified. Outside a dry run nothing waits for them. */
     public void fetchChildren(UnsafeBuffer b, int p, int from, int count, int treeId) {
         for (int i = from, end = Math.min(from + count, Page.count(b, p)); i < end; i++) {
             int block = Page.child(b, p, i);

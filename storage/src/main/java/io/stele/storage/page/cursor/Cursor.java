@@ -128,7 +128,7 @@ public final class Cursor {
         return ValueReference.extentPosition(path.buffers[path.leaf()], reference(), pages.blockBytes());
     }
 
-    /** In a {@code CacheProbe}: requests the value unless it is cached. Returns its length. */
+    /** In a {@code DryRun}: requests the value unless it is cached. Returns its length. */
     public int fetchValue() {
         int length = valueLength();
         int leaf = path.leaf();

@@ -1,6 +1,6 @@
 package io.stele.storage.page.cursor;
 
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.access.Pages;
 import io.stele.storage.page.cursor.ScanWalk.Position;
 import io.stele.storage.page.io.Fetch;
@@ -22,7 +22,7 @@ public final class ScanReadAhead {
     private static final int FRESH_GENERATIONS = 2;
 
     private final Pages pages;
-    private final CacheProbe probe;
+    private final DryRun dryRun;
     private final ScanWalk walk;
 
     /** Consecutive steps. The scan is in the first, and only the last may lack its result. */
@@ -30,13 +30,13 @@ public final class ScanReadAhead {
 
     public ScanReadAhead(Pages pages, TreeRoot[] trees) {
         this.pages = pages;
-        probe = new CacheProbe(pages);
+        dryRun = new DryRun(pages);
         walk = new ScanWalk(pages, trees);
     }
 
     /** See {@code ReadView.isReadyToScan}. */
     public boolean isReady(int treeId, Cursor scan, int bytes, int entries) {
-        if (steps.isEmpty() && !probe.isCold()) {
+        if (steps.isEmpty() && !dryRun.isCold()) {
             return true;
         }
         moveTo(new Position(treeId, scan));
@@ -83,7 +83,7 @@ public final class ScanReadAhead {
         }
         Step step = new Step(start);
         steps.add(step);
-        step.probeIfDue();
+        step.walkIfDue();
         return true;
     }
 
@@ -105,7 +105,7 @@ public final class ScanReadAhead {
     private final class Step {
         private final Position start;
         private final Fetch fetch = new Fetch();
-        private long probedGeneration;
+        private long walkedGeneration;
 
         /** Null as long as the walk ends at an uncached page. */
         private ScanWalk.Result result;
@@ -121,25 +121,25 @@ public final class ScanReadAhead {
         /** Null while it is unknown. */
         Position end() {
             if (result == null) {
-                probeIfDue();
+                walkIfDue();
             }
             return result == null ? null : result.end();
         }
 
         boolean isReady() {
-            probeIfDue();
+            walkIfDue();
             return result != null && !fetch.isWaiting() && !result.extents().isWaiting();
         }
 
-        private void probeIfDue() {
-            if (fetch.isWaiting() || (fetch.isComplete && probe.generation() - probedGeneration < FRESH_GENERATIONS)) {
+        private void walkIfDue() {
+            if (fetch.isWaiting() || (fetch.isComplete && dryRun.generation() - walkedGeneration < FRESH_GENERATIONS)) {
                 return;
             }
-            probedGeneration = probe.generation();
-            if (fetch.roundCount >= CacheProbe.ROUNDS_MAX) { // its pages do not stay cached, so the node thread waits
+            walkedGeneration = dryRun.generation();
+            if (fetch.roundCount >= DryRun.ROUNDS_MAX) { // its pages do not stay cached, so the node thread waits
                 walk();
                 fetch.isComplete = true;
-            } else if (!probe.runAlways(fetch, this::walk)) {
+            } else if (!dryRun.runAlways(fetch, this::walk)) {
                 pages.cache().onMiss();
             }
         }

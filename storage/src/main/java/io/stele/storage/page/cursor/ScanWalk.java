@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Within a {@code CacheProbe}: walks over one step of a scan of frozen trees. It collects the extents for a batch, and
+ * Within a {@code DryRun}: walks over one step of a scan of frozen trees. It collects the extents for a batch, and
  * requests the pages and longer values that are not cached. The same start always gives the same step.
  */
 final class ScanWalk {

@@ -155,7 +155,7 @@ public final class TreePath {
 
     /** Whether a route of {@link RecentRoutes} leads to the key. If so, this is like {@link #descend}. */
     boolean tryRoute(long route, SearchKey key) {
-        if (height == 0 || pages.cache().isCold()) { // an outdated route may lead to a page that no probe has seen
+        if (height == 0 || pages.cache().isCold()) { // an outdated route may lead to a page that no dry run has seen
             return false;
         }
         try {
@@ -228,7 +228,7 @@ public final class TreePath {
     }
 
     /**
-     * In a probe, after a descent: requests the neighbours with which a page may be merged once about {@code count}
+     * In a dry run, after a descent: requests the neighbours with which a page may be merged once about {@code count}
      * entries like the found one are removed.
      */
     public void fetchNeighbours(int count) {
@@ -248,10 +248,10 @@ public final class TreePath {
 
     /** Enters the next leaf of a scan, and has the leaves after it read in parallel if they are not cached. */
     private void enterNextLeaf(int depth) {
-        boolean isUnprobed = pages.cache().isCold()
+        boolean lacksDryRun = pages.cache().isCold()
                 && !pages.isFrozen()
-                && !pages.residency().isProbing();
-        if (isUnprobed && indexes[depth] % (READ_AHEAD_LEAVES / 2) == 1) { // as in a very long deletion
+                && !pages.residency().isDryRun();
+        if (lacksDryRun && indexes[depth] % (READ_AHEAD_LEAVES / 2) == 1) { // as in a very long deletion
             fetchNextLeaves(depth);
         }
         try {

@@ -72,7 +72,7 @@ public final class ValueReference {
         if ((word & FLAG_OVERFLOW) == 0) {
             return into.wrap(b, ref, Page.valueLength(b, entry));
         }
-        if (pages.residency().isProbing() && !fetch(pages, b, p, index)) {
+        if (pages.residency().isDryRun() && !fetch(pages, b, p, index)) {
             throw NotCached.INSTANCE;
         }
         int length = b.getInt(ref + RUN_LENGTH);
@@ -107,7 +107,7 @@ public final class ValueReference {
         }
     }
 
-    /** In a probe: whether the value is cached; if not, requests it. */
+    /** In a dry run: whether the value is cached; if not, requests it. */
     public static boolean fetch(Pages pages, UnsafeBuffer b, int p, int index) {
         if (!Page.isOverflow(b, p, index)) {
             return true;

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The disk reads that one operation waits for; see {@code CacheProbe}. It can be reused once they have ended. */
+/** The disk reads that one operation waits for; see {@code DryRun}. It can be reused once they have ended. */
 public final class Fetch {
     /** The blocks of one round. An operation that needs more takes several. */
     static final int BLOCKS_MAX = 2048;
@@ -25,10 +25,10 @@ public final class Fetch {
 
     int blockCount;
 
-    /** Probes in a row that have missed. */
+    /** Dry runs in a row that have missed. */
     public int roundCount;
 
-    /** Whether the last probe saw all that the operation needs, so that none has to follow its reads. */
+    /** Whether the last dry run saw all that the operation needs, so that none has to follow its reads. */
     public boolean isComplete;
 
     /** The queue that it has last waited in; null if none. */

@@ -6,19 +6,19 @@ import java.util.concurrent.Executor;
 
 /**
  * Everything that depends on whether the page file is in the kernel's page cache. The store turns cold when the node
- * thread has had to wait for the disk. Operations are then {@linkplain CacheProbe probed} before they run, and free
- * blocks are overwritten instead of read. It is warm again once probes have long missed nothing. Node thread.
+ * thread has had to wait for the disk. Operations then get a {@code DryRun} first, and free
+ * blocks are overwritten instead of read. It is warm again once dry runs have long missed nothing. Node thread.
  */
 public final class PageCachePolicy {
     /** The reads that run at once, and so the reader threads that are needed. */
     public static final int READS_MAX = 32;
 
-    /** Probing this many cached blocks takes about as long as a few disk reads. */
+    /** Looking up this many cached blocks takes about as long as a few disk reads. */
     public static final int HITS_UNTIL_WARM = 20_000;
 
     /**
      * The time that the node thread spends in duty cycles between two samples, and so the longest that it waits for the
-     * disk before a further read is probed. A sample is a system call, and a sleeping thread has nothing to report.
+     * disk before a further read gets a dry run. A sample is a system call, and a sleeping thread has nothing to report.
      */
     public static final long SAMPLE_INTERVAL_NS = 5_000_000;
 
@@ -48,7 +48,7 @@ public final class PageCachePolicy {
     private final BitSet evicted = new BitSet();
     private final ReadQueue reads;
     private final ScanBuffers scanBuffers = new ScanBuffers();
-    /** Pages that a probe has found cached, each with its generation. Saves system calls for the branches. */
+    /** Pages that a dry run has found cached, each with its generation. Saves system calls for the branches. */
     private final long[] cachedPages = new long[CACHED_PAGES_MAX];
 
     private ByteBuffer zeros;
@@ -105,7 +105,7 @@ public final class PageCachePolicy {
         reads.abandon();
     }
 
-    /** Whether operations are probed before they run; any thread. */
+    /** Whether operations get a dry run first; any thread. */
     public boolean isCold() {
         return file.isCold();
     }
@@ -162,7 +162,7 @@ public final class PageCachePolicy {
     public void onHit() {
         if (hitsLeft > 0 && --hitsLeft == 0) {
             file.cold(false);
-            markAllUntouched(); // probes see only blocks in use, so they say nothing about the free ones
+            markAllUntouched(); // dry runs see only blocks in use, so they say nothing about the free ones
         }
     }
 

@@ -22,7 +22,7 @@ public final class ReadQueue {
     /** The threads that only the log may use, and equally those that it must leave to the others. */
     static final int RESERVED_THREADS = 4;
 
-    /** Of all queued reads. Beyond it, a fetch waits for the newest read and then probes again. */
+    /** Of all queued reads. Beyond it, a fetch waits for the newest read and then repeats its dry run. */
     static final int BLOCKS_MAX = 32 * 1024;
 
     /** Likewise of the pairs of a fetch and a read that it waits for. */

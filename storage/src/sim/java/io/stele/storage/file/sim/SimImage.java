@@ -144,7 +144,9 @@ final class SimImage {
         evicted.clear((int) (position / SECTOR_LENGTH), (int) ((position + count + SECTOR_LENGTH - 1) / SECTOR_LENGTH));
     }
 
-    /** Makes a sector unreadable. Code that accesses it without probing sees garbage, where a real disk would fault. */
+    /**
+     * Makes a sector unreadable. Code that accesses it without a test read sees garbage, where a real disk would fault.
+     */
     void wearOut(int position) {
         unreadable.set(position / SECTOR_LENGTH);
         collect();

@@ -49,7 +49,7 @@ public final class Authenticator {
      */
     public Principal identify(Caller caller, long nowNs) {
         if (caller.isPeerPort() || caller.isProbe()) {
-            return Principal.PROBE;
+            return Principal.MONITOR;
         }
         if (!caller.token().isEmpty()) {
             return tokens.principal(caller.token(), nowNs);

@@ -199,7 +199,7 @@ final class AccessControl implements AutoCloseable {
         }
         if (waited == Wait.READ_INDEX && parked.readIndexFailure() == null) {
             floor.clear();
-        } else if (!floor.isReachedBy(state.machine()) && !Principal.PROBE.equals(principal)) {
+        } else if (!floor.isReachedBy(state.machine()) && !Principal.MONITOR.equals(principal)) {
             return awaitFloor(request, waited);
         }
         request.authenticated(principal == null ? Principal.ANONYMOUS : principal);

@@ -39,7 +39,7 @@ final class ColdReads {
         }
     }
 
-    /** Prepares a read for its first probe. */
+    /** Prepares a read for its first dry run. */
     Read open(Envelope request) {
         return new Read(request);
     }

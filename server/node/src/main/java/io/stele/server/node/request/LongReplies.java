@@ -399,7 +399,7 @@ final class LongReplies {
     private int sendSlice(Turn turn, LongReply reply, long nowNs) {
         int bytes = sliceBytes(reply.recipient.connectionId(), reply.recipient.pace());
         if (!reply.source().fetch(reply.fetch, bytes)) {
-            return reply.fetch.isWaiting() ? 1 : 0; // a probe that has missed took time too
+            return reply.fetch.isWaiting() ? 1 : 0; // a dry run that has missed took time too
         }
         ReplyEncoder slice = beginSlice(reply.recipient.connectionId(), reply.recipient.pace());
         boolean hasMore = reply.source().next(slice, bytes) || reply.continuesAfterValues();

@@ -50,8 +50,8 @@ final class RangeScans {
 
     private long cycleNs;
     private long beganInCycleNs;
-    /** When a probe last missed, which takes time but sends no reply. */
-    private long probedNs;
+    /** When a dry run last missed, which takes time but sends no reply. */
+    private long missedNs;
 
     RangeScans(StateView state, Responder responder, CycleTime time, LongReplies longReplies) {
         this.longReplies = longReplies;
@@ -93,7 +93,7 @@ final class RangeScans {
 
     /** The time of the last reply saves reading the clock again. */
     private boolean isOver(long beganNs) {
-        return quota.isUsedUp(beganNs, responder.lastReplyNs()) || (probedNs != 0 && quota.isUsedUp(beganNs, probedNs));
+        return quota.isUsedUp(beganNs, responder.lastReplyNs()) || (missedNs != 0 && quota.isUsedUp(beganNs, missedNs));
     }
 
     private boolean hasCapacity(long connectionId) {
@@ -120,9 +120,9 @@ final class RangeScans {
                 .fetch(request.buffer(), request.offset(), request.length(), SLICE_BYTES, read.fetch)) {
             return true;
         }
-        probedNs = clock.nanoTime();
+        missedNs = clock.nanoTime();
         if (cold.park(read)) {
-            request.enter(Stage.DISK, probedNs);
+            request.enter(Stage.DISK, missedNs);
             FairShare.settle(request); // it takes none of the node's time while it waits
         } else {
             read.fetch.cancel();

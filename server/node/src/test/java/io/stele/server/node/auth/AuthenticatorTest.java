@@ -35,7 +35,7 @@ class AuthenticatorTest {
                 List.of("x".repeat(43) + token.substring(43), token + "0", token + "9".repeat(30), ".", "a.1", "\0")) {
             assertNull(auth.userOf(wrong), wrong);
         }
-        assertEquals(Principal.PROBE, auth.authenticator.identify(new Caller(token, "root", "host:1", true), 0));
+        assertEquals(Principal.MONITOR, auth.authenticator.identify(new Caller(token, "root", "host:1", true), 0));
     }
 
     @Test

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
-import io.stele.storage.page.access.CacheProbe;
+import io.stele.storage.page.access.DryRun;
 import io.stele.storage.page.cursor.Cursor;
 import io.stele.storage.page.cursor.ScanReadAhead;
 import io.stele.storage.page.io.Fetch;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads through the reader threads, whose tasks this test runs itself. */
-final class CacheProbeTest {
+final class DryRunTest {
     private static final int KEYS = 600;
     private static final int VALUE_BYTES = 5000;
 
@@ -41,7 +41,7 @@ final class CacheProbeTest {
     private final ArrayDeque<Runnable> running = new ArrayDeque<>();
     private PageStore store;
     private BTree tree;
-    private CacheProbe probe;
+    private DryRun dryRun;
     private long nowNs;
     private long blockingReads;
 
@@ -57,9 +57,9 @@ final class CacheProbeTest {
         store = PageStore.open(files, context);
         store.pageCache().readers(running::add);
         tree = store.tree(1);
-        probe = store.newProbe();
+        dryRun = store.newDryRun();
         poll();
-        assertFalse(probe.isCold());
+        assertFalse(dryRun.isCold());
         evict();
     }
 
@@ -71,18 +71,18 @@ final class CacheProbeTest {
 
     @Test
     void shouldAskForBlockingReadsByTheTimeInDutyCyclesAndNotForEachOperation() {
-        probeUntilWarm();
+        dryRunUntilWarm();
         poll();
-        assertFalse(probe.isCold());
+        assertFalse(dryRun.isCold());
         long activeNs = nowNs;
         disk.evict(1, 1); // counts as a blocking read
         for (int i = 1; i < 5; i++) {
             nowNs += 30_000_000;
             store.pageCache().poll(nowNs, activeNs + i * PageCachePolicy.SAMPLE_INTERVAL_NS / 5);
-            assertFalse(probe.isCold());
+            assertFalse(dryRun.isCold());
         }
         store.pageCache().poll(nowNs, activeNs + PageCachePolicy.SAMPLE_INTERVAL_NS);
-        assertTrue(probe.isCold());
+        assertTrue(dryRun.isCold());
     }
 
     @Test
@@ -103,9 +103,9 @@ final class CacheProbeTest {
 
     @Test
     void shouldGiveAGetItsTurnWhileALongReadIsQueued() {
-        await(() -> probe.run(new Fetch(), () -> tree.get(key(0), 0, Integer.BYTES, null)));
+        await(() -> dryRun.run(new Fetch(), () -> tree.get(key(0), 0, Integer.BYTES, null)));
         Fetch list = new Fetch();
-        probe.run(list, () -> {
+        dryRun.run(list, () -> {
             for (int i = 0; i < KEYS; i += 4) {
                 fetchValue(i);
             }
@@ -149,16 +149,16 @@ final class CacheProbeTest {
     @Test
     void shouldLetAnOperationRunWhoseBlocksNeverStayCached() {
         Fetch fetch = new Fetch();
-        assertEquals(CacheProbe.ROUNDS_MAX, await(() -> {
+        assertEquals(DryRun.ROUNDS_MAX, await(() -> {
             evict();
             return get(fetch, 7);
         }));
     }
 
     @Test
-    void shouldBeWarmAgainOnceProbesMissNothing() {
-        probeUntilWarm();
-        assertTrue(probe.run(new Fetch(), () -> assertTrue(false, "a warm store is not probed")));
+    void shouldBeWarmAgainOnceDryRunsMissNothing() {
+        dryRunUntilWarm();
+        assertTrue(dryRun.run(new Fetch(), () -> assertTrue(false, "a warm store has no dry runs")));
     }
 
     @Test
@@ -169,14 +169,14 @@ final class CacheProbeTest {
         }
         store.checkpoint();
         evict();
-        probeUntilWarm();
+        dryRunUntilWarm();
 
         fill(store.tree(3));
 
         // The simulated disk does not see stores through the mapping, so only an overwritten block counts as cached.
         for (int i = 0; i < KEYS; i++) {
             UnsafeBuffer key = key(i);
-            assertTrue(probe.runAlways(new Fetch(), () -> store.tree(3).get(key, 0, Integer.BYTES, null)));
+            assertTrue(dryRun.runAlways(new Fetch(), () -> store.tree(3).get(key, 0, Integer.BYTES, null)));
         }
     }
 
@@ -409,7 +409,7 @@ final class CacheProbeTest {
         fill(store.tree(2));
         store.checkpoint();
         scrub();
-        nowNs += 1_000_000_000; // earlier probes no longer count
+        nowNs += 1_000_000_000; // earlier dry runs no longer count
         poll();
         long before = disk.cacheQueries();
 
@@ -485,13 +485,13 @@ final class CacheProbeTest {
         return bytes;
     }
 
-    private void probeUntilWarm() {
+    private void dryRunUntilWarm() {
         Fetch fetch = new Fetch();
         await(() -> get(fetch, 7));
-        for (int i = 0; i < PageCachePolicy.HITS_UNTIL_WARM && probe.isCold(); i++) {
+        for (int i = 0; i < PageCachePolicy.HITS_UNTIL_WARM && dryRun.isCold(); i++) {
             assertTrue(get(fetch, 7));
         }
-        assertFalse(probe.isCold());
+        assertFalse(dryRun.isCold());
     }
 
     private static void fill(BTree target) {
@@ -501,7 +501,7 @@ final class CacheProbeTest {
     }
 
     private boolean get(Fetch fetch, int number) {
-        return probe.run(fetch, () -> fetchValue(number));
+        return dryRun.run(fetch, () -> fetchValue(number));
     }
 
     private void fetchValue(int number) {

@@ -6,12 +6,12 @@ import io.stele.storage.page.io.PageCachePolicy;
 /**
  * Finds the blocks that an operation needs and the page cache lacks, without waiting for the disk. Node thread.
  *
- * <p>A probe runs lookups that change nothing. A lookup that meets an uncached block ends there, and a reader thread
+ * <p>A dry run runs lookups that change nothing. A lookup that meets an uncached block ends there, and a reader thread
  * reads the block. The caller asks again when those reads have ended, and executes its operation once nothing is
- * missing. The operation does not depend on its probe: a block that the probe overlooked, or that has been
- * evicted since, only makes the node thread wait. A cursor that a probe has used must seek again.
+ * missing. The operation does not depend on its dry run: a block that the dry run overlooked, or that has been
+ * evicted since, only makes the node thread wait. A cursor that a dry run has used must seek again.
  *
- * <p>When each kind of work is probed, and what happens while it waits:
+ * <p>When each kind of work gets a dry run, and what happens while it waits:
  *
  * <ul>
  *   <li>Get, read-only transaction, first slice of a list or label query: Before it begins. It is parked, then
@@ -26,19 +26,19 @@ import io.stele.storage.page.io.PageCachePolicy;
  *
  * <p>The reads of log entries go first, and clients take turns: see {@code ReadOrder}.
  */
-public final class CacheProbe {
+public final class DryRun {
     /** Then the operation runs and waits: it needs more blocks than stay cached, or a long chain of them. */
     public static final int ROUNDS_MAX = 64;
 
     private final Pages pages;
     private final PageCachePolicy cache;
 
-    public CacheProbe(Pages pages) {
+    public DryRun(Pages pages) {
         this.pages = pages;
         cache = pages.cache();
     }
 
-    /** Whether operations should be probed. While the store is warm they are not, and pay nothing. */
+    /** Whether operations need a dry run. While the store is warm they have none, and pay nothing. */
     public boolean isCold() {
         return cache.sampleIfDue();
     }
@@ -48,7 +48,7 @@ public final class CacheProbe {
         return !cache.isCold() && cache.sample();
     }
 
-    /** A positive number. A page that a probe has found cached counts as cached until this number changes. */
+    /** A positive number. A page that a dry run has found cached counts as cached until this number changes. */
     public long generation() {
         return cache.generation();
     }
@@ -69,7 +69,7 @@ public final class CacheProbe {
         return isCached;
     }
 
-    /** Probes a warm store too, and does not make it cold. */
+    /** Runs on a warm store too, and does not make it cold. */
     public boolean runAlways(Fetch fetch, Runnable lookups) {
         fetch.isComplete = true;
         pages.residency().begin(fetch);
@@ -83,7 +83,7 @@ public final class CacheProbe {
         return !fetch.isWaiting();
     }
 
-    /** Within a probe: runs a lookup on which the next ones do not depend. False if it ended at an uncached block. */
+    /** Within a dry run: runs a lookup on which the next ones do not depend. False if it ended at an uncached block. */
     public boolean attempt(Runnable lookup) {
         try {
             lookup.run();
@@ -94,19 +94,19 @@ public final class CacheProbe {
         }
     }
 
-    /** Within a probe: whether the operation has to wait anyway, so that it may as well look further ahead. */
+    /** Within a dry run: whether the operation has to wait anyway, so that it may as well look further ahead. */
     public boolean hasMissed() {
         Fetch fetch = pages.residency().fetch();
         fetch.isComplete &= !fetch.isWaiting(); // the caller goes another way than the operation will
         return fetch.isWaiting();
     }
 
-    /** Within a probe: if the operation has to wait, it is probed again, because it may then go another way. */
+    /** Within a dry run: asks for another dry run after a wait, because the operation may then go another way. */
     public void repeatAfterWait() {
         pages.residency().fetch().isComplete = false;
     }
 
-    /** Within a probe: whether this round takes no more reads. */
+    /** Within a dry run: whether this round takes no more reads. */
     public boolean isFull() {
         return cache.reads().isFull(pages.residency().fetch()) && hasMissed();
     }
