@@ -79,7 +79,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
-                probeSilentClients(bootstrap, threads.isEpoll());
+                enableTcpKeepAlive(bootstrap, threads.isEpoll());
             }
             EarlySocket early = link.earlySocket(point);
             ChannelFuture bound;
@@ -100,7 +100,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
     }
 
     /** As in etcd, a client that has vanished is noticed after three minutes, not the kernel's two hours. */
-    private static void probeSilentClients(ServerBootstrap bootstrap, boolean isEpoll) {
+    private static void enableTcpKeepAlive(ServerBootstrap bootstrap, boolean isEpoll) {
         bootstrap
                 .childOption(
                         isEpoll

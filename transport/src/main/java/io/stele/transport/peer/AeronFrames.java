@@ -29,7 +29,7 @@ final class AeronFrames {
     private AeronFrames() {}
 
     /**
-     * The length of the next packet: a setup, a probe, a heartbeat, or adjacent frames of one term. 0 if the bytes are
+     * The length of the next packet: a setup, a ping, a heartbeat, or adjacent frames of one term. 0 if the bytes are
      * none of these.
      */
     static int packetLength(DirectBuffer buffer, int at, int end) {
@@ -43,7 +43,7 @@ final class AeronFrames {
         if (isSetup(buffer, at)) {
             return end - at < SetupFlyweight.HEADER_LENGTH ? 0 : SetupFlyweight.HEADER_LENGTH;
         }
-        if (LinkFrameDescriptor.is(LinkFrameDescriptor.PROBE, buffer, at, end)) {
+        if (LinkFrameDescriptor.is(LinkFrameDescriptor.PING, buffer, at, end)) {
             return streamKind == StreamKind.BULK ? LinkFrameDescriptor.LENGTH : 0;
         }
         int termOffset = termOffset(buffer, at);

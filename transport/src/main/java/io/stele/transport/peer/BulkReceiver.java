@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The feedback for one {@link BulkSender}. It echoes probes with the count of bytes received, and reports each gap
+ * The feedback for one {@link BulkSender}. It echoes pings with the count of bytes received, and reports each gap
  * once, when it appears. Aeron reports only a stream's first gap, and so would repair one per round trip. Used by the
  * driver's thread only.
  */
@@ -34,7 +34,7 @@ final class BulkReceiver {
     private final NakFlyweight nakView = new NakFlyweight(nak);
 
     /** Null unless an echo is due. */
-    private InetSocketAddress prober;
+    private InetSocketAddress pinger;
 
     private long heldSinceNs;
     private long receivedBytes;
@@ -71,26 +71,26 @@ final class BulkReceiver {
     }
 
     /**
-     * Returns false if an echo was due already. This probe's echo replaces it.
+     * Returns false if an echo was due already. This ping's echo replaces it.
      *
      * @param emptyNs when the socket was last found empty
      */
-    boolean onProbe(DirectBuffer probe, InetSocketAddress source, long emptyNs) {
+    boolean onPing(DirectBuffer ping, InetSocketAddress source, long emptyNs) {
         heldSinceNs = emptyNs;
         LinkFrameDescriptor.begin(echoView, LinkFrameDescriptor.ECHO, StreamKind.BULK, sessionId);
-        echoView.putBytes(TIME_OFFSET, probe, TIME_OFFSET, Long.BYTES);
-        echoView.putBytes(SENT_OFFSET, probe, SENT_OFFSET, Long.BYTES);
+        echoView.putBytes(TIME_OFFSET, ping, TIME_OFFSET, Long.BYTES);
+        echoView.putBytes(SENT_OFFSET, ping, SENT_OFFSET, Long.BYTES);
         echoView.putLong(RECEIVED_OFFSET, receivedBytes, LITTLE_ENDIAN);
-        boolean isFirst = prober == null;
-        prober = source;
+        boolean isFirst = pinger == null;
+        pinger = source;
         return isFirst;
     }
 
-    /** Follows the duty cycle of the probe, in which Aeron may still send a NAK for a gap that has just closed. */
+    /** Follows the duty cycle of the ping, in which Aeron may still send a NAK for a gap that has just closed. */
     void sendEcho(long nowNs) {
         long heldUs = Math.min(TimeUnit.NANOSECONDS.toMicros(nowNs - heldSinceNs), Integer.MAX_VALUE);
         echoView.putInt(LinkFrameDescriptor.HELD_OFFSET, (int) heldUs, LITTLE_ENDIAN);
-        replies.send(echo.clear(), StreamKind.BULK, sessionId, prober);
-        prober = null;
+        replies.send(echo.clear(), StreamKind.BULK, sessionId, pinger);
+        pinger = null;
     }
 }

@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Decides when the data of one BULK stream leaves for one {@link BulkReceiver}. It spreads the {@link CongestionWindow}
- * over a round trip, so that a burst does not overflow a short queue. Retransmissions go first, and probes follow the
+ * over a round trip, so that a burst does not overflow a short queue. Retransmissions go first, and pings follow the
  * data. Used by the driver's thread only, which supplies the time.
  */
 final class BulkSender {
@@ -29,10 +29,10 @@ final class BulkSender {
     /** A sleep of one step ends within the next. */
     private static final int BURST_STEPS_MAX = 2;
 
-    private static final int PROBES_PER_WINDOW = 8;
+    private static final int PINGS_PER_WINDOW = 8;
 
     /** The interval of Aeron's heartbeats. */
-    private static final long PROBE_TIMEOUT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PING_TIMEOUT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final int sessionId;
     private final RetransmitSender publication;
@@ -40,8 +40,8 @@ final class BulkSender {
     private final QueueDelay queueDelay = new QueueDelay();
     private final CongestionWindow window;
     private final Retransmissions retransmissions = new Retransmissions();
-    private final ByteBuffer probe = ByteBuffer.allocate(LinkFrameDescriptor.LENGTH);
-    private final UnsafeBuffer probeView = new UnsafeBuffer(probe);
+    private final ByteBuffer ping = ByteBuffer.allocate(LinkFrameDescriptor.LENGTH);
+    private final UnsafeBuffer pingView = new UnsafeBuffer(ping);
 
     private double creditBytes;
     private long creditedNs;
@@ -51,12 +51,12 @@ final class BulkSender {
     /** The term offset of the last packet that was not taken. */
     private int refusedOffset;
 
-    // The count of bytes sent at the last probe, and at the last retransmission.
-    private long probedAt;
+    // The count of bytes sent at the last ping, and at the last retransmission.
+    private long pingedAt;
     private long resentAt;
 
-    private long probedNs;
-    private long probeTimeoutNs = QueueDelay.TARGET_NS;
+    private long pingedNs;
+    private long pingTimeoutNs = QueueDelay.TARGET_NS;
 
     /**
      * @param publication offers the packets of a range to {@link #send}, until one is not taken
@@ -116,7 +116,7 @@ final class BulkSender {
         long roundTripNs = nowNs - echo.getLong(TIME_OFFSET, LITTLE_ENDIAN);
         if (window.onEcho(sentBefore, echo.getLong(RECEIVED_OFFSET, LITTLE_ENDIAN), roundTripNs, heldNs, nowNs)) {
             retransmissions.onEcho(sentBefore);
-            probeTimeoutNs = Math.min(roundTripNs, PROBE_TIMEOUT_NS_MAX) + QueueDelay.TARGET_NS;
+            pingTimeoutNs = Math.min(roundTripNs, PING_TIMEOUT_NS_MAX) + QueueDelay.TARGET_NS;
         }
     }
 
@@ -142,30 +142,30 @@ final class BulkSender {
         }
     }
 
-    /** Follows the data of a duty cycle, and sends a probe if one is due. Returns the time until the next deadline. */
+    /** Follows the data of a duty cycle, and sends a ping if one is due. Returns the time until the next deadline. */
     long endCycle(long nowNs) {
-        int spacing = Math.min(window.bytes(), PeerDriver.WINDOW_MAX) / PROBES_PER_WINDOW;
-        // The pace may rest on the round trip to a paused member, so a probe is under way while it holds data back.
-        boolean needsSample = probedAt == 0 || (awaitsCredit && probedAt == window.echoed());
-        if (window.sent() - probedAt >= (needsSample ? 1 : spacing) || resentAt > probedAt) {
-            sendProbe(nowNs);
-        } else if (probedAt > window.echoed() && nowNs - probedNs >= probeTimeoutNs) {
-            sendProbe(nowNs);
-            probeTimeoutNs = Math.min(2 * probeTimeoutNs, PROBE_TIMEOUT_NS_MAX);
+        int spacing = Math.min(window.bytes(), PeerDriver.WINDOW_MAX) / PINGS_PER_WINDOW;
+        // The pace may rest on the round trip to a paused member, so a ping is under way while it holds data back.
+        boolean needsSample = pingedAt == 0 || (awaitsCredit && pingedAt == window.echoed());
+        if (window.sent() - pingedAt >= (needsSample ? 1 : spacing) || resentAt > pingedAt) {
+            sendPing(nowNs);
+        } else if (pingedAt > window.echoed() && nowNs - pingedNs >= pingTimeoutNs) {
+            sendPing(nowNs);
+            pingTimeoutNs = Math.min(2 * pingTimeoutNs, PING_TIMEOUT_NS_MAX);
         }
         long delayNs = awaitsCredit ? creditedNs + STEP_NS - nowNs : NO_DEADLINE;
         awaitsCredit = false;
-        return probedAt > window.echoed() ? Math.min(delayNs, probedNs + probeTimeoutNs - nowNs) : delayNs;
+        return pingedAt > window.echoed() ? Math.min(delayNs, pingedNs + pingTimeoutNs - nowNs) : delayNs;
     }
 
-    private void sendProbe(long nowNs) {
-        LinkFrameDescriptor.begin(probeView, LinkFrameDescriptor.PROBE, StreamKind.BULK, sessionId);
-        probeView.putLong(TIME_OFFSET, nowNs, LITTLE_ENDIAN);
-        probeView.putLong(SENT_OFFSET, window.sent(), LITTLE_ENDIAN);
-        probedAt = window.sent();
-        probedNs = nowNs;
-        if (!socket.test(probe.clear())) {
-            probeTimeoutNs = QueueDelay.TARGET_NS;
+    private void sendPing(long nowNs) {
+        LinkFrameDescriptor.begin(pingView, LinkFrameDescriptor.PING, StreamKind.BULK, sessionId);
+        pingView.putLong(TIME_OFFSET, nowNs, LITTLE_ENDIAN);
+        pingView.putLong(SENT_OFFSET, window.sent(), LITTLE_ENDIAN);
+        pingedAt = window.sent();
+        pingedNs = nowNs;
+        if (!socket.test(ping.clear())) {
+            pingTimeoutNs = QueueDelay.TARGET_NS;
         }
     }
 }

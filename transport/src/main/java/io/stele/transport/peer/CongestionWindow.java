@@ -7,7 +7,7 @@ package io.stele.transport.peer;
  * for congestion, and so nearly stops under random loss. Here loss is congestion if the path has a standing queue, or
  * if it exceeds {@link #RANDOM_LOSS_MAX}, as at a policer or a very short queue.
  *
- * <p>Where probes and data overtake each other, one echo counts too many bytes and another too few. The surplus is
+ * <p>Where pings and data overtake each other, one echo counts too many bytes and another too few. The surplus is
  * carried forward, so that reordering does not count as loss again and again.
  *
  * <p>The window grows only while it holds data back: by one datagram per round trip and, while nothing queues, by
@@ -35,10 +35,10 @@ final class CongestionWindow {
     private double excessLoss;
     private long receivedBytes;
 
-    /** Bytes that echoes have counted beyond those sent between their probes, and that no later echo has missed. */
+    /** Bytes that echoes have counted beyond those sent between their pings, and that no later echo has missed. */
     private long surplus;
 
-    // The count of bytes sent: now, at the last echoed probe, when data was last held back, and at the last decrease.
+    // The count of bytes sent: now, at the last echoed ping, when data was last held back, and at the last decrease.
     private long sent;
     private long echoed;
     private long limitedAt = -1;
@@ -75,14 +75,14 @@ final class CongestionWindow {
         limitedAt = sent;
     }
 
-    /** Takes the counts of an echo. Returns false if it is out of order, or of no probe of this stream. */
+    /** Takes the counts of an echo. Returns false if it is out of order, or of no ping of this stream. */
     boolean onEcho(long sentBefore, long receivedBefore, long roundTripNs, long heldNs, long nowNs) {
         if (sentBefore <= echoed || sentBefore > sent || roundTripNs < 0) {
             return false;
         }
         boolean wasLimited = limitedAt >= echoed;
         queueDelay.add(roundTripNs, heldNs, wasLimited, nowNs);
-        if (echoed > 0) { // the receiver counts from the first probe on
+        if (echoed > 0) { // the receiver counts from the first ping on
             long offered = sentBefore - echoed;
             long counted = surplus + Math.max(0, receivedBefore - receivedBytes);
             long arrived = Math.min(offered, counted);

@@ -140,10 +140,10 @@ final class DatagramLayer {
         return senders;
     }
 
-    /** This member does not know to which of its sockets the peer sends, so each one knocks. */
+    /** This member does not know to which of its sockets the peer sends, so each one punches a hole. */
     void knock(InetSocketAddress destination, DatagramCounts counts) {
         for (PeerReceiveEndpoint listener : listeners) {
-            counts.onSendCall(Knock.send(listener.receiveDatagramChannel(), destination) ? 1 : 0);
+            counts.onSendCall(HolePunch.send(listener.receiveDatagramChannel(), destination) ? 1 : 0);
         }
     }
 

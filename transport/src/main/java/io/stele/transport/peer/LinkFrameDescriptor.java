@@ -20,28 +20,28 @@ import org.agrona.MutableDirectBuffer;
  *   +-------------------------------+-------------------------------+
  * 16|           stream ID           | ECHO: microseconds held       |
  *   +-------------------------------+-------------------------------+
- *      PROBE and ECHO                    KNOCK_REQUEST
+ *      PING and ECHO                     PUNCH_REQUEST
  * 24   the sender's time                 port, 2 bytes; at 26, 1 for IPv6
- * 32   bytes sent before the probe       IP address, 4 or 16 bytes
+ * 32   bytes sent before the ping        IP address, 4 or 16 bytes
  * 40   bytes received before it
  * </pre>
  *
- * <p>They need no feature level. Releases up to 0.6.0 ignore a reply of an unknown type, and a probe goes only to a
+ * <p>They need no feature level. Releases up to 0.6.0 ignore a reply of an unknown type, and a ping goes only to a
  * receiver whose status messages have a {@linkplain #echoingReceiverId marked} receiver ID.
  */
 final class LinkFrameDescriptor {
     static final int LENGTH = 48;
 
     /** Travels with a stream's data, and so through the same queues. */
-    static final short PROBE = 0x5301;
+    static final short PING = 0x5301;
 
-    /** The reply to a probe. */
+    /** The reply to a ping. */
     static final short ECHO = 0x5302;
 
-    /** A reply that asks for a {@link Knock}. */
-    static final short KNOCK_REQUEST = 0x5303;
+    /** A reply that asks for a {@link HolePunch}. */
+    static final short PUNCH_REQUEST = 0x5303;
 
-    /** The longest time that the probe may have spent in the receiver's socket and process. */
+    /** The longest time that the ping may have spent in the receiver's socket and process. */
     static final int HELD_OFFSET = 20;
 
     static final int TIME_OFFSET = 24;

@@ -17,9 +17,11 @@ import javax.net.ssl.SSLSocket;
 /** Opens blocking connections to the peer TCP ports of other members. Any thread. */
 public final class PeerDialer {
     /** Allows for one lost SYN, which is sent again after a second. */
-    private static final int PROBE_TIMEOUT_MS = 1_800;
+    private static final int PORT_CHECK_TIMEOUT_MS = 1_800;
 
-    /** Far more than the members' addresses. At the limit all are forgotten, and the next probes find them again. */
+    /**
+     * Far more than the members' addresses. At the limit all are forgotten, and the next port checks find them again.
+     */
     private static final int FALLBACKS_MAX = 1024;
 
     private final TlsContext tls;
@@ -124,7 +126,7 @@ public final class PeerDialer {
     }
 
     boolean isOpen(InetSocketAddress address) {
-        try (Socket socket = connectTcp(address, PROBE_TIMEOUT_MS)) {
+        try (Socket socket = connectTcp(address, PORT_CHECK_TIMEOUT_MS)) {
             return socket.isConnected();
         } catch (IOException e) {
             return false;

@@ -209,18 +209,18 @@ final class PeerDriver implements AutoCloseable {
 
     /** The receive buffer that the kernel grants, which bounds the window. */
     private static int grantedReceiveBuffer() {
-        try (DatagramChannel probe = DatagramChannel.open()) {
-            probe.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_MAX);
-            return Math.min(SOCKET_BUFFER_MAX, probe.getOption(StandardSocketOptions.SO_RCVBUF));
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_MAX);
+            return Math.min(SOCKET_BUFFER_MAX, socket.getOption(StandardSocketOptions.SO_RCVBUF));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a UDP socket", e);
         }
     }
 
     private static int grantedSendBuffer() {
-        try (DatagramChannel probe = DatagramChannel.open()) {
-            probe.setOption(StandardSocketOptions.SO_SNDBUF, SOCKET_BUFFER_MAX);
-            return probe.getOption(StandardSocketOptions.SO_SNDBUF);
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            socket.setOption(StandardSocketOptions.SO_SNDBUF, SOCKET_BUFFER_MAX);
+            return socket.getOption(StandardSocketOptions.SO_SNDBUF);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a UDP socket", e);
         }

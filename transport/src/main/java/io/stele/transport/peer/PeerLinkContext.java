@@ -22,7 +22,7 @@ public final class PeerLinkContext {
     List<PeerAddress> listen;
     List<PeerAddress> advertise = List.of();
     PeerDialer dialer = new PeerDialer(null);
-    Predicate<InetSocketAddress> tcpProbe = address -> false;
+    Predicate<InetSocketAddress> isTcpPortOpen = address -> false;
     NanoClock clock = SystemNanoClock.INSTANCE;
     Path directory;
     Path fallbackDirectory;
@@ -64,10 +64,10 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Connects to the peers' TCP ports, to exchange keys and to probe their addresses. */
+    /** Connects to the peers' TCP ports, to exchange keys and to see which of their addresses is open. */
     public PeerLinkContext dialer(PeerDialer value) {
         dialer = value;
-        tcpProbe = value::isOpen;
+        isTcpPortOpen = value::isOpen;
         return this;
     }
 
@@ -107,7 +107,9 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Whether to open the UDP port before there is a peer, so that it answers a joining host's {@link PathProbe}. */
+    /**
+     * Whether to open the UDP port before there is a peer, so that it answers a joining host's {@link PathCheckPacket}.
+     */
     public PeerLinkContext listensAlone(boolean value) {
         listensAlone = value;
         return this;

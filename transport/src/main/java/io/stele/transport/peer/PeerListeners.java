@@ -107,8 +107,8 @@ final class PeerListeners {
     }
 
     private static boolean isLocal(InetAddress ip) {
-        try (DatagramSocket probe = new DatagramSocket(0, ip)) {
-            return !probe.getLocalAddress().isAnyLocalAddress();
+        try (DatagramSocket socket = new DatagramSocket(0, ip)) {
+            return !socket.getLocalAddress().isAnyLocalAddress();
         } catch (IOException e) {
             return false;
         }

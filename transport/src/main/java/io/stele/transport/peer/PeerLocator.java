@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  */
 final class PeerLocator {
     private final List<PeerAddress> urls;
-    private final Predicate<InetSocketAddress> tcpProbe;
+    private final Predicate<InetSocketAddress> isTcpPortOpen;
     private final BackgroundTask task;
     private final AtomicInteger openCount = new AtomicInteger();
     private volatile PeerTarget target;
@@ -21,10 +21,10 @@ final class PeerLocator {
     PeerLocator(
             List<PeerAddress> urls,
             PeerTarget previous,
-            Predicate<InetSocketAddress> tcpProbe,
+            Predicate<InetSocketAddress> isTcpPortOpen,
             Consumer<Throwable> errors) {
         this.urls = urls;
-        this.tcpProbe = tcpProbe;
+        this.isTcpPortOpen = isTcpPortOpen;
         task = new BackgroundTask("stele-resolve", errors);
         target = urls.stream()
                 .filter(url -> previous != null
@@ -63,7 +63,7 @@ final class PeerLocator {
         }
         for (int i = 1; i <= targets.size(); i++) {
             PeerTarget next = targets.get((current + i) % targets.size());
-            if (tcpProbe.test(next.address())) {
+            if (isTcpPortOpen.test(next.address())) {
                 target = next;
                 openCount.incrementAndGet();
                 return;

@@ -63,10 +63,10 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private final ErrorFlyweight error = new ErrorFlyweight();
 
-    /** By session ID, for the streams that have had a probe. */
+    /** By session ID, for the streams that have had a ping. */
     private final Int2ObjectHashMap<BulkReceiver> bulkReceivers = new Int2ObjectHashMap<>();
 
-    private final List<BulkReceiver> probed = new ArrayList<>();
+    private final List<BulkReceiver> pinged = new ArrayList<>();
 
     /** @param wildcards the driver's wildcard sockets by port */
     PeerReceiveEndpoint(
@@ -134,8 +134,8 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
                 layer.onIdleRead();
                 break;
             }
-            if (PathProbe.isRequest(receivedView, received.position())) {
-                PathProbe.answer(receivedView, receiveDatagramChannel, source);
+            if (PathCheckPacket.isRequest(receivedView, received.position())) {
+                PathCheckPacket.answer(receivedView, receiveDatagramChannel, source);
                 layer.onIdleRead();
                 continue;
             }
@@ -149,8 +149,8 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         if (AeronFrames.isSetup(packet, 0)) {
             setup.wrap(packet);
             onSetupMessage(setup, packet, length, source, 0);
-        } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.PROBE, packet, 0, length)) {
-            onProbe(packet, source);
+        } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.PING, packet, 0, length)) {
+            onPing(packet, source);
         } else {
             data.wrap(packet);
             onDataPacket(data, packet, length, source, 0);
@@ -165,8 +165,8 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         }
     }
 
-    private void onProbe(UnsafeBuffer probe, InetSocketAddress source) {
-        int sessionId = AeronFrames.sessionId(probe, 0);
+    private void onPing(UnsafeBuffer ping, InetSocketAddress source) {
+        int sessionId = AeronFrames.sessionId(ping, 0);
         BulkReceiver bulk = bulkReceivers.get(sessionId);
         if (bulk == null) {
             if (bulkReceivers.size() >= BULK_RECEIVERS_MAX) {
@@ -175,15 +175,15 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
             bulk = new BulkReceiver(sessionId, this::sendReply);
             bulkReceivers.put(sessionId, bulk);
         }
-        if (bulk.onProbe(probe, source, reads.emptyNs())) {
-            probed.add(bulk);
+        if (bulk.onPing(ping, source, reads.emptyNs())) {
+            pinged.add(bulk);
         }
     }
 
     /** Follows each duty cycle. */
     void sendEchoes() {
-        while (!probed.isEmpty()) {
-            probed.remove(probed.size() - 1).sendEcho(System.nanoTime());
+        while (!pinged.isEmpty()) {
+            pinged.remove(pinged.size() - 1).sendEcho(System.nanoTime());
         }
     }
 
@@ -200,7 +200,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
             status.wrap(reply);
             status.receiverId(LinkFrameDescriptor.echoingReceiverId(status.receiverId()));
             if (streamKind == StreamKind.URGENT) {
-                requestKnocks(sessionId, destination);
+                requestHolePunches(sessionId, destination);
             }
         }
         SessionKeys established = layer.filter().establishedKeys(sessionId);
@@ -213,13 +213,13 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     }
 
     /** For each socket that gets no answer from the sender of an URGENT stream. */
-    private void requestKnocks(int sessionId, InetSocketAddress destination) {
+    private void requestHolePunches(int sessionId, InetSocketAddress destination) {
         DatagramPeer peer = layer.senderOf(StreamKind.URGENT, sessionId);
         for (int i = 0; peer != null && i < layer.senders().size(); i++) {
             PeerSendEndpoint sender = layer.senders().get(i);
             if (sender.isUnansweredBy(peer.memberId())) {
                 ByteBuffer request = ByteBuffer.allocate(LinkFrameDescriptor.LENGTH);
-                Knock.writeRequest(new UnsafeBuffer(request), sessionId, sender.localAddress());
+                HolePunch.writeRequest(new UnsafeBuffer(request), sessionId, sender.localAddress());
                 sendReply(request, StreamKind.URGENT, sessionId, destination);
             }
         }

@@ -113,7 +113,7 @@ final class PeerRoute {
     private void locate(List<PeerAddress> unlisted, long nowNs) {
         announced = unlisted;
         List<PeerAddress> all = Stream.concat(urls.stream(), announced.stream()).toList();
-        locator = new PeerLocator(all, target, context.tcpProbe, errors);
+        locator = new PeerLocator(all, target, context.isTcpPortOpen, errors);
         followLocator();
         nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
         if (target == null || !announced.isEmpty()) {

@@ -64,7 +64,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     /** Null while the socket has no BULK stream. It never has two. */
     private NetworkPublication bulkPublication;
 
-    /** Null unless the receiver echoes probes. Releases up to 0.6.0 do not, and get Aeron's fixed window. */
+    /** Null unless the receiver echoes pings. Releases up to 0.6.0 do not, and get Aeron's fixed window. */
     private BulkSender bulk;
 
     private long bulkReceiverId;
@@ -111,7 +111,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         for (int i = 0; hasSent && i < publications.size(); i++) {
             isDrained &= PublicationSender.drain(publications.get(i), clock.nanoTime());
         }
-        if (bulk != null && !isSilent()) { // a silent peer may return as a release that refuses probes
+        if (bulk != null && !isSilent()) { // a silent peer may return as a release that refuses pings
             layer.runWithin(bulk.endCycle(System.nanoTime()));
         }
         hasSent = false;
@@ -310,7 +310,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             if (source == null) {
                 break;
             }
-            if (!Knock.is(reply, buffer.position())) {
+            if (!HolePunch.is(reply, buffer.position())) {
                 layer.refuse(PeerRefusal.UNAUTHENTIC_DATAGRAM, source);
             }
         }
@@ -321,9 +321,9 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         int sessionId = AeronFrames.sessionId(reply, 0);
         if (LinkFrameDescriptor.is(LinkFrameDescriptor.ECHO, reply, 0, length) && bulk != null && isBulk(sessionId)) {
             bulk.onEcho(reply, reads.emptyNs(), System.nanoTime());
-        } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.KNOCK_REQUEST, reply, 0, length)
+        } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.PUNCH_REQUEST, reply, 0, length)
                 && publications.stream().anyMatch(publication -> publication.sessionId() == sessionId)) {
-            Knock.destinations(reply, connectAddress.getAddress()).forEach(to -> layer.knock(to, peer.counts()));
+            HolePunch.destinations(reply, connectAddress.getAddress()).forEach(to -> layer.knock(to, peer.counts()));
         }
     }
 
@@ -339,7 +339,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             buffer.position(length);
             replierBootId = keys.peer().bootId();
         } else if (!hasTrailer
-                && !Knock.is(reply, buffer.position())
+                && !HolePunch.is(reply, buffer.position())
                 && peer.keys().allowsUnauthenticatedDatagrams()) {
             replierBootId = 0;
         } else {

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * The ranges of a stream that its receiver has asked for again. A receiver repeats its NAK until the gap has closed, so
- * a range that was resent is taken again only after the echo of a later probe, when that copy has left the path.
+ * a range that was resent is taken again only after the echo of a later ping, when that copy has left the path.
  */
 final class Retransmissions {
     /** More than a full window has gaps. The receiver repeats a NAK that is dropped at this limit. */

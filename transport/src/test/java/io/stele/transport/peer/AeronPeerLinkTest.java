@@ -309,7 +309,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         PeerAddress own = freeAddress();
         PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);
         PeerLinkContext context = context(identity, own);
-        context.tcpProbe = address -> address.getPort() != listed.port();
+        context.isTcpPortOpen = address -> address.getPort() != listed.port();
         Member one = new Member(identity, new AeronPeerLink(context), own);
         Member copy = open(new PeerIdentity(CLUSTER, 2, 33));
         Member original = open(new PeerIdentity(CLUSTER, 2, 22), listed);
@@ -374,8 +374,8 @@ class AeronPeerLinkTest extends PeerLinkContract {
     @Tag("slow")
     void shouldSendTheDatagramsOfALongFrameInBatches(String host, boolean isDedicated) throws IOException {
         assumeTrue(hasAddress(host), "no such address here");
-        try (DatagramChannel probe = DatagramChannel.open()) {
-            assumeTrue(new LinuxUdpOffload().coalesce(probe), "no UDP offload here");
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            assumeTrue(new LinuxUdpOffload().coalesce(socket), "no UDP offload here");
         }
         PeerAddress address = freeAddress(host);
         PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);

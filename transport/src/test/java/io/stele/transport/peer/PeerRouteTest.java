@@ -57,12 +57,12 @@ class PeerRouteTest {
     @Test
     @Timeout(60)
     void shouldBlameUdpWhenTheTcpPortIsOpen() throws InterruptedException {
-        context.tcpProbe = address -> true;
+        context.isTcpPortOpen = address -> true;
         start();
 
         for (int seconds = 1; said.stream().noneMatch(line -> line.contains("allow UDP")); seconds++) {
             takeCareUntil(seconds);
-            Thread.sleep(1); // the probe runs on another thread
+            Thread.sleep(1); // the port check runs on another thread
         }
 
         assertTrue(said.get(0).startsWith("member b (2) at 10.0.0.2:2380 has been unreachable"), said.get(0));
@@ -82,13 +82,13 @@ class PeerRouteTest {
     @Test
     @Timeout(60)
     void shouldKeepEncryptionAtAnAnnouncedAddressAndLeaveItOnAChallenge() throws InterruptedException {
-        context.tcpProbe = address -> address.getPort() == 9;
+        context.isTcpPortOpen = address -> address.getPort() == 9;
         List<PeerAddress> announced = List.of(new PeerAddress("10.0.0.12", 9, false));
         route.update("b", List.of(new PeerAddress("10.0.0.2", 2380, true)), nowNs);
 
         route.onAnnounced(announced, nowNs);
         while (route.target().address().getPort() != 9) {
-            Thread.sleep(1); // the probe runs on another thread
+            Thread.sleep(1); // the port check runs on another thread
             route.onTick(nowNs);
         }
         assertTrue(route.isSecure() && route.target().url().isSecure());

@@ -157,9 +157,9 @@ final class SimulatedPath {
                 int position = bytes.getInt(0);
                 forward(DATAGRAM, () -> onData(position, DATAGRAM));
             } else {
-                UnsafeBuffer probe = copy(bytes);
-                forward(probe.capacity(), () -> {
-                    receiver.onProbe(probe, SOURCE, receiverReads.read());
+                UnsafeBuffer ping = copy(bytes);
+                forward(ping.capacity(), () -> {
+                    receiver.onPing(ping, SOURCE, receiverReads.read());
                     receiver.sendEcho(nowNs);
                 });
             }

@@ -24,7 +24,7 @@ final class SlowPort implements AutoCloseable {
         });
     }
 
-    /** Connections that have sent something, unlike probes. */
+    /** Connections that have sent something, unlike port checks. */
     int handshakeCount() {
         return handshakeCount.get();
     }

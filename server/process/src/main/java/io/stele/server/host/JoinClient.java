@@ -116,7 +116,7 @@ public final class JoinClient {
         for (InitialMember member : InitialMember.parseList("the member list", plan.text("down"))) {
             preflight.warn("member " + member.name() + " is down, so the path to it is not checked");
         }
-        ProbeResponder responder = new ProbeResponder(host.listenPeerUrl());
+        PathCheckResponder responder = new PathCheckResponder(host.listenPeerUrl());
         try (responder) {
             for (InitialMember member : InitialMember.parseList("the member list", plan.text("running"))) {
                 preflight.checkMember(member, token.pin(), ticket);

@@ -4,7 +4,7 @@ import io.netty.util.NetUtil;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.network.PeerNetwork;
-import io.stele.transport.peer.PathProbe;
+import io.stele.transport.peer.PathCheckPacket;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -99,18 +99,20 @@ record PathCheck(String source, boolean isTcpOpen, int wantedMtu, int mtu) {
         for (int attempt = 0; attempt < ATTEMPTS && longest < limit; attempt++) {
             try {
                 for (int mtu : mtus) {
-                    byte[] request = PathProbe.request(nonce + mtu, mtu - headerLength);
+                    byte[] request = PathCheckPacket.request(nonce + mtu, mtu - headerLength);
                     socket.send(new DatagramPacket(request, request.length));
                 }
                 for (int i = 0; i < mtus.size() && longest < limit; i++) {
-                    byte[] reply = PathProbe.reply(0);
+                    byte[] reply = PathCheckPacket.reply(0);
                     socket.receive(new DatagramPacket(reply, reply.length));
                     for (int mtu : mtus) {
-                        longest = Arrays.equals(reply, PathProbe.reply(nonce + mtu)) ? Math.max(longest, mtu) : longest;
+                        longest = Arrays.equals(reply, PathCheckPacket.reply(nonce + mtu))
+                                ? Math.max(longest, mtu)
+                                : longest;
                     }
                 }
             } catch (SocketTimeoutException | SocketException e) { // the second for an ICMP error
-                LOG.debug("a UDP probe got no answer: {}", e.toString());
+                LOG.debug("a UDP path check got no answer: {}", e.toString());
             }
         }
         return longest;

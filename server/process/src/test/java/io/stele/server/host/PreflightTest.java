@@ -41,7 +41,7 @@ class PreflightTest {
     @Test
     void shouldFindThePathOnlyWhileThePortAnswers() throws IOException {
         ListenUrl url = new ListenUrl("127.0.0.1", FreePorts.find(1)[0]);
-        ProbeResponder responder = new ProbeResponder(url);
+        PathCheckResponder responder = new PathCheckResponder(url);
         try (responder) {
             assertEquals(
                     new PathCheck("127.0.0.1", true, 9000, 9000), PathCheck.of(url, new InetSocketAddress(0), 9000));

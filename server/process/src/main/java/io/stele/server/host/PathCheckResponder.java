@@ -1,7 +1,7 @@
 package io.stele.server.host;
 
 import io.stele.server.config.ListenUrl;
-import io.stele.transport.peer.PathProbe;
+import io.stele.transport.peer.PathCheckPacket;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stands in for the member on the peer port, while the members check their paths to a new host. */
-final class ProbeResponder implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(ProbeResponder.class);
+final class PathCheckResponder implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(PathCheckResponder.class);
 
     private final ServerSocket tcp = new ServerSocket();
     private final DatagramChannel udp = DatagramChannel.open();
-    private final Thread thread = new Thread(this::answer, "stele-probes");
+    private final Thread thread = new Thread(this::answer, "stele-path-check");
 
-    ProbeResponder(ListenUrl url) throws IOException {
+    PathCheckResponder(ListenUrl url) throws IOException {
         try {
             tcp.bind(url.address()); // the kernel completes connections without an accept
             udp.bind(url.address());
@@ -39,18 +39,18 @@ final class ProbeResponder implements Closeable {
     }
 
     private void answer() {
-        ByteBuffer received = ByteBuffer.allocate(PathProbe.REQUEST_LENGTH_MIN);
+        ByteBuffer received = ByteBuffer.allocate(PathCheckPacket.REQUEST_LENGTH_MIN);
         UnsafeBuffer view = new UnsafeBuffer(received);
         try {
             while (true) {
                 SocketAddress source = udp.receive(received.clear());
-                if (PathProbe.isRequest(view, received.position())) {
-                    PathProbe.answer(view, udp, source);
+                if (PathCheckPacket.isRequest(view, received.position())) {
+                    PathCheckPacket.answer(view, udp, source);
                 }
             }
         } catch (IOException e) {
             if (udp.isOpen()) {
-                LOG.warn("cannot answer the members' UDP probes: {}", e.toString());
+                LOG.warn("cannot answer the members' UDP path checks: {}", e.toString());
             }
         }
     }

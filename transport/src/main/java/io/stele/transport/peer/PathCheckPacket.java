@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
  *
  * <p>Aeron's frames have their version, 0, in the fifth byte, so neither is taken for the other.
  */
-public final class PathProbe {
+public final class PathCheckPacket {
     public static final int REQUEST_LENGTH_MIN = 64;
 
     private static final long REQUEST = 0x7374656c652d703fL;
@@ -26,7 +26,7 @@ public final class PathProbe {
     private static final int NONCE_OFFSET = 8;
     private static final int REPLY_LENGTH = 16;
 
-    private PathProbe() {}
+    private PathCheckPacket() {}
 
     public static byte[] request(long nonce, int length) {
         return ByteBuffer.allocate(length).putLong(REQUEST).putLong(nonce).array();

@@ -2,8 +2,8 @@ package io.stele.transport.peer;
 
 import static io.stele.transport.peer.LinkFrameDescriptor.ADDRESS_OFFSET;
 import static io.stele.transport.peer.LinkFrameDescriptor.IS_IPV6_OFFSET;
-import static io.stele.transport.peer.LinkFrameDescriptor.KNOCK_REQUEST;
 import static io.stele.transport.peer.LinkFrameDescriptor.PORT_OFFSET;
+import static io.stele.transport.peer.LinkFrameDescriptor.PUNCH_REQUEST;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -22,21 +22,21 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * UDP hole punching, for a member whose firewall admits only replies. A peer that receives the member's streams, and
- * gets no answer to its own, names its sending socket in a reply. The member sends a knock there from its peer port,
- * and the firewall then takes the peer's datagrams for replies.
+ * gets no answer to its own, names its sending socket in a reply. The member sends a datagram there from its peer
+ * port, and the firewall then takes the peer's datagrams for replies.
  *
  * <p>The peer still sends only to the member's address, so a duplicate elsewhere gains nothing. The peer drops the
- * knock, which therefore needs no tag. It is shorter than its request and is never answered.
+ * datagram, which therefore needs no tag. It is shorter than its request and is never answered.
  */
-final class Knock {
+final class HolePunch {
     /** The whole datagram: "stele-k!". */
-    private static final long KNOCK = 0x7374656c652d6b21L;
+    private static final long MAGIC = 0x7374656c652d6b21L;
 
-    private Knock() {}
+    private HolePunch() {}
 
     /** @param sessionId of the member's URGENT stream */
     static void writeRequest(MutableDirectBuffer frame, int sessionId, InetSocketAddress socket) {
-        LinkFrameDescriptor.begin(frame, KNOCK_REQUEST, StreamKind.URGENT, sessionId);
+        LinkFrameDescriptor.begin(frame, PUNCH_REQUEST, StreamKind.URGENT, sessionId);
         frame.putShort(PORT_OFFSET, (short) socket.getPort(), LITTLE_ENDIAN);
         frame.putByte(IS_IPV6_OFFSET, (byte) (socket.getAddress() instanceof Inet6Address ? 1 : 0));
         frame.putBytes(ADDRESS_OFFSET, socket.getAddress().getAddress());
@@ -68,13 +68,13 @@ final class Knock {
     /** False if this socket has no route there, as one on loopback or of the other address family. */
     static boolean send(DatagramChannel socket, InetSocketAddress destination) {
         try {
-            return socket.send(ByteBuffer.allocate(Long.BYTES).putLong(0, KNOCK), destination) > 0;
+            return socket.send(ByteBuffer.allocate(Long.BYTES).putLong(0, MAGIC), destination) > 0;
         } catch (IOException | UnsupportedAddressTypeException e) {
             return false;
         }
     }
 
     static boolean is(DirectBuffer datagram, int length) {
-        return length == Long.BYTES && datagram.getLong(0, BIG_ENDIAN) == KNOCK;
+        return length == Long.BYTES && datagram.getLong(0, BIG_ENDIAN) == MAGIC;
     }
 }
