@@ -22,11 +22,11 @@ import io.stele.gateway.service.HealthService;
 import io.stele.gateway.service.IndexService;
 import io.stele.gateway.service.KvService;
 import io.stele.gateway.service.LeaderGate;
-import io.stele.gateway.service.LeaderMonitor;
 import io.stele.gateway.service.LeaseService;
 import io.stele.gateway.service.LockService;
 import io.stele.gateway.service.MaintenanceService;
 import io.stele.gateway.service.PasswordHashing;
+import io.stele.gateway.service.RequireLeaderMonitor;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
 import io.stele.transport.LimitLog;
@@ -64,10 +64,10 @@ final class Gateway implements AutoCloseable {
         }
     };
 
-    private final FastThreadLocal<LeaderMonitor> monitors = new FastThreadLocal<>() {
+    private final FastThreadLocal<RequireLeaderMonitor> monitors = new FastThreadLocal<>() {
         @Override
-        protected LeaderMonitor initialValue() {
-            return new LeaderMonitor(calls.get(), context.electionTimeoutMs());
+        protected RequireLeaderMonitor initialValue() {
+            return new RequireLeaderMonitor(calls.get(), context.electionTimeoutMs());
         }
     };
 

@@ -137,9 +137,9 @@ class MemberWarmUpTest {
                 assertFalse(cold.awaitWarmUp(() -> lines().stream().anyMatch(line -> line.startsWith(BEGUN))));
                 int port = cold.clientUrls().get(0).port();
                 assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
-                assertEquals(200, probe(cold, "/livez"));
-                assertEquals(503, probe(cold, "/readyz"));
-                assertEquals(503, probe(cold, "/health"));
+                assertEquals(200, httpStatus(cold, "/livez"));
+                assertEquals(503, httpStatus(cold, "/readyz"));
+                assertEquals(503, httpStatus(cold, "/health"));
 
                 CloseHelper.close(second.status().leads() ? first : second);
 
@@ -244,7 +244,7 @@ class MemberWarmUpTest {
         }
     }
 
-    private static int probe(Server server, String path) throws IOException {
+    private static int httpStatus(Server server, String path) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(server.metricsUrls().get(0) + path).toURL().openConnection();
         try {

@@ -148,7 +148,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         lastWriteNs = startedNs;
         loop.add(this);
         caller = ChannelCaller.of(channel, point.isPeerPort());
-        ConnectionSlot slot = ConnectionSlot.of(channel);
+        AcceptedSocket slot = AcceptedSocket.of(channel);
         String refusal = slot.refusal;
         if (refusal != null) {
             goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
@@ -543,7 +543,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private boolean reserveCollected() {
-        isCollectedUnauthenticated = ConnectionSlot.isUnauthenticated(channel);
+        isCollectedUnauthenticated = AcceptedSocket.isUnauthenticated(channel);
         return loop.partialFrames.reserve(collected.capacity(), isCollectedUnauthenticated);
     }
 

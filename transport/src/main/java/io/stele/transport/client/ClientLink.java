@@ -86,7 +86,7 @@ public interface ClientLink extends AutoCloseable {
     /** Reports the leader that the member knows of, or 0, for {@link LocalLink#leaderId}. */
     default void reportLeader(long memberId) {}
 
-    /** Protects the caller's connection from eviction; see {@link ConnectionSlot}. */
+    /** Protects the caller's connection from eviction; see {@link AcceptedSocket}. */
     default void onAuthenticated(Caller caller) {}
 
     /** From now on, each I/O thread offers its requests to a reader from this factory before the node gets them. */

@@ -34,7 +34,7 @@ final class ConnectionLimit {
     private final int reserve;
     private final int refusalsMax;
     private final List<Share> shares = new ArrayList<>();
-    private final Map<String, ConnectionSlot> unauthenticated = new ConcurrentHashMap<>();
+    private final Map<String, AcceptedSocket> unauthenticated = new ConcurrentHashMap<>();
     private final AtomicInteger tokenChars = new AtomicInteger();
     private int sharedFree;
     private int socketCount;
@@ -43,7 +43,7 @@ final class ConnectionLimit {
     static final class Share {
         private final AddressCounts addresses = new AddressCounts();
         /** The unauthenticated connections by address, oldest first. */
-        private final Map<InetAddress, Set<ConnectionSlot>> evictable = new HashMap<>();
+        private final Map<InetAddress, Set<AcceptedSocket>> evictable = new HashMap<>();
 
         private int count;
         private int refusedCount;
@@ -68,10 +68,10 @@ final class ConnectionLimit {
      *
      * @param onEvicted must close the connection that is evicted for this one
      */
-    synchronized ConnectionSlot admit(Share share, Channel channel, Consumer<ConnectionSlot> onEvicted) {
-        ConnectionSlot slot = new ConnectionSlot(share, channel);
+    synchronized AcceptedSocket admit(Share share, Channel channel, Consumer<AcceptedSocket> onEvicted) {
+        AcceptedSocket slot = new AcceptedSocket(share, channel);
         String refusal = null;
-        ConnectionSlot evicted = null;
+        AcceptedSocket evicted = null;
         if (share.addresses.count(slot.host) >= perAddressMax) {
             refusal = "the limit of " + perAddressMax + " connections for one address is reached";
             evicted = oldest(share.evictable.get(slot.host));
@@ -101,7 +101,7 @@ final class ConnectionLimit {
     }
 
     /** The socket has an event loop by now, and so can be closed from any thread. */
-    synchronized void onRegistered(ConnectionSlot slot) {
+    synchronized void onRegistered(AcceptedSocket slot) {
         if (slot.isUnauthenticated && slot.refusal == null) {
             slot.share
                     .evictable
@@ -112,18 +112,18 @@ final class ConnectionLimit {
 
     /** Costs one lookup for a connection that is authenticated already. */
     void onAuthenticated(String address) {
-        ConnectionSlot slot = unauthenticated.get(address);
+        AcceptedSocket slot = unauthenticated.get(address);
         if (slot != null) {
             onAuthenticated(slot);
         }
     }
 
-    synchronized void onAuthenticated(ConnectionSlot slot) {
+    synchronized void onAuthenticated(AcceptedSocket slot) {
         slot.isUnauthenticated = false;
         forget(slot);
     }
 
-    synchronized void leave(ConnectionSlot slot) {
+    synchronized void leave(AcceptedSocket slot) {
         socketCount--;
         if (slot.refusal == null) {
             vacate(slot);
@@ -133,31 +133,31 @@ final class ConnectionLimit {
         }
     }
 
-    private static void refuse(ConnectionSlot slot, String reason) {
+    private static void refuse(AcceptedSocket slot, String reason) {
         slot.refusal = reason;
         slot.share.refusedCount++;
     }
 
-    private void vacate(ConnectionSlot slot) {
+    private void vacate(AcceptedSocket slot) {
         sharedFree += --slot.share.count < reserve ? 0 : 1;
         slot.share.addresses.remove(slot.host);
         forget(slot);
     }
 
-    private void forget(ConnectionSlot slot) {
+    private void forget(AcceptedSocket slot) {
         unauthenticated.remove(slot.address, slot);
-        Set<ConnectionSlot> ofHost = slot.share.evictable.get(slot.host);
+        Set<AcceptedSocket> ofHost = slot.share.evictable.get(slot.host);
         if (ofHost != null && ofHost.remove(slot) && ofHost.isEmpty()) {
             slot.share.evictable.remove(slot.host);
         }
     }
 
     /** One address that floods the listeners loses its own connections, not those of clients that are logging in. */
-    private ConnectionSlot oldestOfLargestAddress(Share own) {
-        Set<ConnectionSlot> largest = Set.of();
+    private AcceptedSocket oldestOfLargestAddress(Share own) {
+        Set<AcceptedSocket> largest = Set.of();
         for (Share share : shares) {
             if (share == own || share.count > reserve) {
-                for (Set<ConnectionSlot> ofHost : share.evictable.values()) {
+                for (Set<AcceptedSocket> ofHost : share.evictable.values()) {
                     largest = ofHost.size() > largest.size() ? ofHost : largest;
                 }
             }
@@ -165,7 +165,7 @@ final class ConnectionLimit {
         return oldest(largest);
     }
 
-    private static ConnectionSlot oldest(Set<ConnectionSlot> slots) {
+    private static AcceptedSocket oldest(Set<AcceptedSocket> slots) {
         return slots == null || slots.isEmpty() ? null : slots.iterator().next();
     }
 

@@ -79,7 +79,7 @@ final class Egress {
 
     /** Appends one frame, which continues in {@code tail} unless that is null. The caller has checked the limits. */
     int append(DirectBuffer reply, int offset, int length, SharedBytes tail, UnsafeBuffer view) {
-        Outbox outbox = connection.loop().outbox();
+        ReplyQueue outbox = connection.loop().outbox();
         if (tail != null && !outbox.hasCapacity(2)) { // for a full buffer, and for the one that the tail follows
             return SendResult.BACK_PRESSURED;
         }
@@ -120,7 +120,7 @@ final class Egress {
 
     /** Hands over a frame that lacks values, without the room for them. Returns false if the outbox is full. */
     boolean appendLent(DirectBuffer reply, int length, LentValues values, UnsafeBuffer view) {
-        Outbox outbox = connection.loop().outbox();
+        ReplyQueue outbox = connection.loop().outbox();
         if (!outbox.hasCapacity(2) || (out != null && !outbox.offer(connection, out, null))) {
             return false;
         }

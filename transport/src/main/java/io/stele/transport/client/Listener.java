@@ -61,7 +61,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(threads.group(), children)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadBuffers())
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new SocketReadAllocator())
                 .handler(new Listener(link, limit))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
@@ -139,7 +139,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         Channel accepted = (Channel) message;
-        ConnectionSlot slot = limit.admit(share, accepted, this::evict);
+        AcceptedSocket slot = limit.admit(share, accepted, this::evict);
         if (slot != null) {
             accepted.closeFuture().addListener(closed -> limit.leave(slot));
             context.fireChannelRead(accepted);
@@ -150,7 +150,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void evict(ConnectionSlot slot) {
+    private void evict(AcceptedSocket slot) {
         link.goodbye(
                 GoodbyeReason.TOO_MANY_CONNECTIONS, slot.channel, slot.refusal + " and this one has not authenticated");
         slot.channel.eventLoop().execute(() -> closeNow(slot.channel));

@@ -37,7 +37,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     private boolean isPaused;
     private boolean isDelivering;
     private boolean isClosed;
-    private Runnable onCapacity;
+    private Runnable whenWritable;
 
     /** The rest of a received buffer's last frame. */
     private record Tail(ByteBuf after, SharedBytes bytes) {}
@@ -55,8 +55,8 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     }
 
     /**
-     * Sends one request frame to the node. {@code BACK_PRESSURED}: nothing was sent; {@code onCapacity} is called once
-     * when it may be tried again.
+     * Sends one request frame to the node. {@code BACK_PRESSURED}: nothing was sent; {@code whenWritable} is called
+     * once when it may be tried again.
      */
     public int send(Caller caller, DirectBuffer request, int offset, int length, Runnable whenWritable) {
         return send(caller, request, offset, length, Ingress.NO_TAIL, whenWritable);
@@ -75,11 +75,11 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         long nowNs = loop.nowNs();
         boolean isTaken = tail.capacity() == 0 && loop.offerToReader(this, caller, nowNs, request, offset, length);
         if (!isTaken && !enqueue(caller, nowNs, request, offset, length, tail)) {
-            if (onCapacity == null) {
+            if (this.whenWritable == null) {
                 loop.block(this);
                 loop.announce();
             }
-            onCapacity = whenWritable;
+            this.whenWritable = whenWritable;
             return SendResult.BACK_PRESSURED;
         }
         return SendResult.QUEUED;
@@ -256,8 +256,8 @@ public final class LocalConnection implements Recipient, IoReader.Client {
 
     @Override
     public void resume() {
-        Runnable waiting = onCapacity;
-        onCapacity = null;
+        Runnable waiting = whenWritable;
+        whenWritable = null;
         if (waiting != null && !isClosed) {
             waiting.run();
         }

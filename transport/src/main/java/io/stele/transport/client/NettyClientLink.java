@@ -32,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <pre>
  *   socket -> ClientConnection -> Ingress (ring, many to one) -> poll -> node
- *   socket <- ClientConnection <- Outbox  (ring, one to one)  <- flush <- Egress (buffer per connection) <- send
+ *   socket <- ClientConnection <- ReplyQueue  (ring, one to one)  <- flush <- Egress (buffer per connection) <- send
  *   '------ network thread ---'                              '------------ node's thread -----------------------'
  * </pre>
  *

@@ -35,7 +35,7 @@ final class NetworkLoop implements Runnable {
     private final NettyClientLink link;
     private final EventLoop eventLoop;
     private final Runnable nodeWakeup;
-    private final Outbox outbox = new Outbox(OUTBOX_CAPACITY);
+    private final ReplyQueue outbox = new ReplyQueue(OUTBOX_CAPACITY);
     private final Handshakes handshakes;
     private final boolean isForeign;
     final PartialFrames partialFrames;
@@ -102,7 +102,7 @@ final class NetworkLoop implements Runnable {
         return eventLoop;
     }
 
-    Outbox outbox() {
+    ReplyQueue outbox() {
         return outbox;
     }
 

@@ -86,7 +86,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
         context = value;
         channel.pipeline().addLast(outcome);
         deadline = context.executor().schedule(this::onTimeout, link.context().tlsTimeoutNs, TimeUnit.NANOSECONDS);
-        String refusal = ConnectionSlot.of(channel).refusal;
+        String refusal = AcceptedSocket.of(channel).refusal;
         if (refusal != null) {
             link.goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, channel, refusal);
             abort();

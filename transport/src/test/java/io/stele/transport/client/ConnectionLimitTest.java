@@ -14,13 +14,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
-    private final List<ConnectionSlot> evicted = new ArrayList<>();
+    private final List<AcceptedSocket> evicted = new ArrayList<>();
     private ConnectionLimit limit = new ConnectionLimit(10, 10, 1);
     private int port;
 
-    private ConnectionSlot admit(ConnectionLimit.Share listener, String host) {
+    private AcceptedSocket admit(ConnectionLimit.Share listener, String host) {
         InetSocketAddress remote = new InetSocketAddress(host, ++port);
-        ConnectionSlot slot = limit.admit(
+        AcceptedSocket slot = limit.admit(
                 listener,
                 new EmbeddedChannel() {
                     @Override
@@ -35,8 +35,8 @@ class ConnectionLimitTest {
         return slot;
     }
 
-    private ConnectionSlot admitUser(ConnectionLimit.Share listener, String host) {
-        ConnectionSlot slot = admit(listener, host);
+    private AcceptedSocket admitUser(ConnectionLimit.Share listener, String host) {
+        AcceptedSocket slot = admit(listener, host);
         limit.onAuthenticated(slot.address);
         return slot;
     }
@@ -44,7 +44,7 @@ class ConnectionLimitTest {
     @Test
     void shouldBoundOpenSocketsIncludingRefusedOnes() {
         ConnectionLimit.Share listener = limit.addListener();
-        ConnectionSlot last = null;
+        AcceptedSocket last = null;
         for (int i = 0; i < 10 + ConnectionLimit.REFUSALS_MAX; i++) {
             last = admitUser(listener, "127.0.0.1");
             assertEquals(i < 10, last.refusal == null);
@@ -60,7 +60,7 @@ class ConnectionLimitTest {
         ConnectionLimit.Share listener = limit.addListener();
         admit(listener, "127.0.0.1");
         admitUser(listener, "127.0.0.2");
-        List<ConnectionSlot> idle = new ArrayList<>();
+        List<AcceptedSocket> idle = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             idle.add(admit(listener, "127.0.0.2"));
         }
@@ -77,7 +77,7 @@ class ConnectionLimitTest {
         ConnectionLimit.Share listener = limit.addListener();
         admit(listener, "127.0.0.2");
         admitUser(listener, "127.0.0.1");
-        ConnectionSlot idle = admit(listener, "127.0.0.1");
+        AcceptedSocket idle = admit(listener, "127.0.0.1");
         assertNull(admitUser(listener, "127.0.0.1").refusal);
         assertEquals("the limit of 2 connections for one address is reached", admit(listener, "127.0.0.1").refusal);
         assertEquals(List.of(idle), evicted);

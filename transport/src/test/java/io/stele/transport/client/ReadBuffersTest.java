@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReadBuffersTest {
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
-    private final ReadBuffers buffers = new ReadBuffers();
+    private final SocketReadAllocator buffers = new SocketReadAllocator();
 
     @Test
     void shouldReuseOnlyAReleasedBufferAndFreeItWithTheThread() throws Exception {

@@ -64,7 +64,8 @@ final class HealthChecks {
             } else {
                 read(
                         serializable,
-                        failure -> sendHealth(call, failure == null ? null : "RANGE ERROR:" + Pages.text(failure)));
+                        failure ->
+                                sendHealth(call, failure == null ? null : "RANGE ERROR:" + PageRoutes.text(failure)));
             }
         });
     }
@@ -217,7 +218,7 @@ final class HealthChecks {
         }
 
         private static String textOrNull(Status failure) {
-            return failure == null ? null : Pages.text(failure);
+            return failure == null ? null : PageRoutes.text(failure);
         }
     }
 
@@ -266,7 +267,7 @@ final class HealthChecks {
                 node.writer().status(),
                 reply -> done.accept(StatusReader.read(node.reader(), reply, version)),
                 failure -> done.accept(StatusResponse.newBuilder()
-                        .addErrors(Pages.text(failure))
+                        .addErrors(PageRoutes.text(failure))
                         .build()));
     }
 }

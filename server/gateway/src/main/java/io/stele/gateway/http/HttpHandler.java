@@ -47,7 +47,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private final MethodTable methods;
     private final JsonRoutes routes;
-    private final Pages pages;
+    private final PageRoutes pages;
     private final List<HttpSite> sites;
     private final HostAndOriginFilter originFilter;
     private final PartialRequests reading;
@@ -65,7 +65,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     HttpHandler(
             MethodTable methods,
             JsonRoutes routes,
-            Pages pages,
+            PageRoutes pages,
             List<HttpSite> sites,
             HostAndOriginFilter originFilter,
             Budgets budgets,

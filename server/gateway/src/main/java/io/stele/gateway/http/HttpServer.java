@@ -36,7 +36,7 @@ public final class HttpServer {
     private final Supplier<NodeCalls> calls;
     private final JsonRoutes routes;
     private final HttpAccess access;
-    private final Pages pages;
+    private final PageRoutes pages;
     private final List<HttpSite> sites;
     private final int bodyLengthMax;
 
@@ -53,7 +53,7 @@ public final class HttpServer {
         sites = List.copyOf(more);
         access = context.settings().http();
         routes = new JsonRoutes(access.servesJson());
-        pages = new Pages(calls, context, methods);
+        pages = new PageRoutes(calls, context, methods);
         // Base64 takes four bytes for every three, and field names and quotes add to that.
         bodyLengthMax = context.requestBytesMax() / 3 * 4 + 512 * 1024;
     }

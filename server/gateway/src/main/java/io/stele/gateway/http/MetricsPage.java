@@ -51,7 +51,7 @@ final class MetricsPage {
                             HttpResponseStatus.OK, TYPE, MetricsWriter.merge(StatusReader.metrics(reply), out.text()));
                 },
                 status -> call.reply(
-                        HttpResponseStatus.SERVICE_UNAVAILABLE, HttpReplies.TEXT, Pages.text(status) + '\n'));
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, HttpReplies.TEXT, PageRoutes.text(status) + '\n'));
     }
 
     private void write() {

@@ -1,7 +1,7 @@
 package io.stele.gateway.port;
 
 import io.netty.channel.Channel;
-import io.stele.transport.client.ConnectionSlot;
+import io.stele.transport.client.AcceptedSocket;
 import io.stele.transport.client.MemoryAccount;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,7 +14,7 @@ import java.util.Map;
  */
 public final class HeaderBudget {
     private static final Comparator<Holder> CLOSING_ORDER = Comparator.<Holder, Boolean>comparing(
-                    one -> one.held > 0 && ConnectionSlot.isUnauthenticated(one.channel))
+                    one -> one.held > 0 && AcceptedSocket.isUnauthenticated(one.channel))
             .thenComparingLong(one -> one.held);
 
     private final MemoryAccount account;

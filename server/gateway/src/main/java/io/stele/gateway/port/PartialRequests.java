@@ -2,7 +2,7 @@ package io.stele.gateway.port;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.stele.transport.client.ConnectionSlot;
+import io.stele.transport.client.AcceptedSocket;
 
 /** One connection's account in the {@link PartialBudget}. It also decides whether the connection is read. */
 public final class PartialRequests {
@@ -78,7 +78,7 @@ public final class PartialRequests {
     }
 
     boolean isUnauthenticated() {
-        return ConnectionSlot.isUnauthenticated(channel);
+        return AcceptedSocket.isUnauthenticated(channel);
     }
 
     private void read() {

@@ -19,9 +19,9 @@ public final class LeaderGate {
     static final Metadata.Key<String> REQUIRE_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Supplier<NodeCalls> calls;
-    private final Supplier<LeaderMonitor> monitor;
+    private final Supplier<RequireLeaderMonitor> monitor;
 
-    public LeaderGate(Supplier<NodeCalls> calls, Supplier<LeaderMonitor> monitor) {
+    public LeaderGate(Supplier<NodeCalls> calls, Supplier<RequireLeaderMonitor> monitor) {
         this.calls = calls;
         this.monitor = monitor;
     }
@@ -51,7 +51,7 @@ public final class LeaderGate {
             return new Guarded<>(requests, sink);
         }
         // Requests that arrive during this check wait for a leader in the node.
-        LeaderMonitor.checkLeader(calls.get(), failure -> {
+        RequireLeaderMonitor.checkLeader(calls.get(), failure -> {
             if (failure != null) {
                 sink.abort(failure);
             }
@@ -73,7 +73,7 @@ public final class LeaderGate {
         @Override
         public void onRequest(Q request) {
             hasRequest = true;
-            LeaderMonitor.checkLeader(calls.get(), failure -> {
+            RequireLeaderMonitor.checkLeader(calls.get(), failure -> {
                 if (failure != null) {
                     sink.fail(failure);
                 } else if (!sink.isOver()) {

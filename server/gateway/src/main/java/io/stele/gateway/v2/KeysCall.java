@@ -151,7 +151,7 @@ final class KeysCall implements HttpSite.Opened {
             throw new KeysException(
                     KeysError.KEY_NOT_FOUND, path.prefix(present + 1).toString(), revision);
         }
-        Node top = path.isRoot() ? null : state.node(path.depth());
+        V2Node top = path.isRoot() ? null : state.node(path.depth());
         if (top != null && !top.isDirectory()) {
             send(200, KeysJson.event(Action.GET, top, null, System.currentTimeMillis()), revision);
             return;
@@ -162,7 +162,7 @@ final class KeysCall implements HttpSite.Opened {
         list = new ListCall(listing, revision, sink, node, caller, this::onFailure, () -> {
             stats.onDone(request.action(), true);
             if (listing.leftover() != null) {
-                requests.execute(Change.sweep(listing.leftover()));
+                requests.execute(V2Write.sweep(listing.leftover()));
             }
         });
         requests.responseHeaders(version, member -> list.start(below.getCount() == 0, member));
@@ -179,12 +179,12 @@ final class KeysCall implements HttpSite.Opened {
 
     private void decide(List<ResponseOp> reads, TxnResponse response) {
         State state = new State(request.path(), reads, response.getHeader().getRevision());
-        Change change;
+        V2Write change;
         try {
             if (System.nanoTime() - deadlineNs > 0) {
                 throw new KeysException(KeysError.RAFT_INTERNAL, "etcdserver: request timed out", state.revision());
             }
-            change = Change.of(request, state, lease, expiresMs);
+            change = V2Write.of(request, state, lease, expiresMs);
         } catch (KeysException e) {
             if (lease != 0) {
                 requests.revoke(lease);
@@ -193,7 +193,7 @@ final class KeysCall implements HttpSite.Opened {
             return;
         }
         if (change.leftover() != null) {
-            requests.txn(Change.sweep(change.leftover()), swept -> readAndDecide());
+            requests.txn(V2Write.sweep(change.leftover()), swept -> readAndDecide());
         } else {
             requests.txn(change.txn(), done -> {
                 if (done.getSucceeded()) {
@@ -205,8 +205,8 @@ final class KeysCall implements HttpSite.Opened {
         }
     }
 
-    private void onChanged(Change change, long revision) {
-        Node previous = change.previous();
+    private void onChanged(V2Write change, long revision) {
+        V2Node previous = change.previous();
         if (previous != null && previous.lease() != 0) {
             requests.revoke(previous.lease());
         }
@@ -234,7 +234,7 @@ final class KeysCall implements HttpSite.Opened {
     private void await(StatusResponse member) {
         stats.onWaitBegun();
         wait = new KeyWait(node, caller, this::onFailure);
-        Wait events = new Wait(request, requests, wait, this::onEvent);
+        V2Watch events = new V2Watch(request, requests, wait, this::onEvent);
         wait.start(
                 events.watch(),
                 created -> {

@@ -24,7 +24,7 @@ final class KeysJson {
     }
 
     /** An event with its node. {@code previous} may be null. */
-    static String event(Action action, Node node, Node previous, long nowMs) {
+    static String event(Action action, V2Node node, V2Node previous, long nowMs) {
         KeysJson json = new KeysJson(nowMs);
         json.begin(action).name("node");
         boolean isGone = action == Action.DELETE || action == Action.COMPARE_AND_DELETE || action == Action.EXPIRE;
@@ -57,7 +57,7 @@ final class KeysJson {
     }
 
     /** Starts a node. Its children and {@link #close} must follow. */
-    void open(Node node) {
+    void open(V2Node node) {
         key(node.path());
         if (node.isDirectory()) {
             out.name("dir").value(true);
@@ -86,7 +86,7 @@ final class KeysJson {
         out.endObject();
     }
 
-    void close(Node node) {
+    void close(V2Node node) {
         out.name("modifiedIndex").value(node.modifiedIndex());
         out.name("createdIndex").value(node.createdIndex()).endObject();
     }

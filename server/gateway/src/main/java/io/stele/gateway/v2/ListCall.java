@@ -102,7 +102,7 @@ final class ListCall implements ReplyHandler {
         isListing = true;
         try {
             for (KeyValue pair : part.getKvsList()) {
-                listing.add(Node.decode(pair));
+                listing.add(V2Node.decode(pair));
                 if (listing.length() >= PART_LENGTH) {
                     sendPart();
                 }

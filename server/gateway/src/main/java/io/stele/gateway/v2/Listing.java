@@ -13,7 +13,7 @@ final class Listing {
     private final KeysJson json;
     private final KeyPath root;
     private final boolean recursive;
-    private final ArrayDeque<Node> open = new ArrayDeque<>();
+    private final ArrayDeque<V2Node> open = new ArrayDeque<>();
     /** The number of children written so far in each open directory. */
     private final ArrayDeque<Integer> counts = new ArrayDeque<>();
 
@@ -21,7 +21,7 @@ final class Listing {
     private KeyPath last;
 
     /** {@code top}: the directory to list, or null for the root. */
-    Listing(KeyPath root, Node top, boolean recursive, long nowMs) {
+    Listing(KeyPath root, V2Node top, boolean recursive, long nowMs) {
         this.root = root;
         this.recursive = recursive;
         json = new KeysJson(nowMs);
@@ -31,7 +31,7 @@ final class Listing {
         } else {
             json.open(top);
         }
-        open.push(top == null ? Node.of(root, Action.IMPLIED, true, 0, ByteString.EMPTY) : top);
+        open.push(top == null ? V2Node.of(root, Action.IMPLIED, true, 0, ByteString.EMPTY) : top);
         counts.push(0);
         last = root;
     }
@@ -41,14 +41,14 @@ final class Listing {
         return RangeRequest.newBuilder().setKey(from).setRangeEnd(root.end());
     }
 
-    void add(Node node) {
+    void add(V2Node node) {
         last = node.path();
         if (!root.hides(last) && (recursive || last.depth() == root.depth() + 1)) {
             list(node);
         }
     }
 
-    private void list(Node node) {
+    private void list(V2Node node) {
         while (!open.peek().path().isAbove(node.path())) {
             close();
         }

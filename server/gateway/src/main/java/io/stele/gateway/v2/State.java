@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class State {
     private final KeyPath path;
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<V2Node> nodes = new ArrayList<>();
     private final List<Long> below = new ArrayList<>();
     private final long guardRevision;
     private final long revision;
@@ -24,7 +24,7 @@ final class State {
         this.revision = revision;
         for (int i = 0; i < path.depth(); i++) {
             List<KeyValue> pairs = responses.get(2 * i).getResponseRange().getKvsList();
-            nodes.add(pairs.isEmpty() ? null : Node.decode(pairs.get(0)));
+            nodes.add(pairs.isEmpty() ? null : V2Node.decode(pairs.get(0)));
             below.add(responses.get(2 * i + 1).getResponseRange().getCount());
         }
         List<KeyValue> guard =
@@ -62,7 +62,7 @@ final class State {
     /** How many leading segments of the path exist. Throws if a parent is a file. */
     int presentDepth() throws KeysException {
         for (int i = 0; i < path.depth(); i++) {
-            Node node = nodes.get(i);
+            V2Node node = nodes.get(i);
             if (node == null) {
                 return i;
             }
@@ -75,7 +75,7 @@ final class State {
     }
 
     /** The node at this depth of the path. */
-    Node node(int depth) {
+    V2Node node(int depth) {
         return nodes.get(depth - 1);
     }
 

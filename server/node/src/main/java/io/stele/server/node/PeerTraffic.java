@@ -198,7 +198,7 @@ final class PeerTraffic implements PeerHandler {
                 monitor.onProgress(from, nowNs);
                 snapshots.onAck(from, buffer, offset, length, nowNs);
             }
-            case DigestProbeDecoder.TEMPLATE_ID -> corruptionCheck.onProbe(from, buffer, offset, length);
+            case DigestProbeDecoder.TEMPLATE_ID -> corruptionCheck.onLeaderDigest(from, buffer, offset, length);
             case DigestReplyDecoder.TEMPLATE_ID -> corruptionCheck.onReply(from, buffer, offset, length);
             case DigestVerdictDecoder.TEMPLATE_ID -> corruptionCheck.onVerdict(from, buffer, offset, length);
             case IntroductionDecoder.TEMPLATE_ID -> handshake.onHandshake(from, buffer, offset, length, nowNs);

@@ -6,9 +6,9 @@ import io.stele.server.directory.SetAside;
 import io.stele.server.lifecycle.Roster;
 import io.stele.server.lifecycle.StoredMember;
 import io.stele.server.lifecycle.Surveyor;
+import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
 import io.stele.server.lifecycle.rules.RecoveryRule;
-import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeState;
@@ -66,7 +66,7 @@ public final class HostLifecycle {
                 }
                 // A member without a quorum could name an earlier member at this address.
                 List<InitialMember> asked = IntStream.range(0, members.size())
-                        .filter(i -> i == SELF || survey.pod(i).state() == Sighting.State.QUORUM)
+                        .filter(i -> i == SELF || survey.pod(i).state() == PodStatus.State.QUORUM)
                         .mapToObj(members::get)
                         .toList();
                 return new Start(MemberLists.format(asked), false);

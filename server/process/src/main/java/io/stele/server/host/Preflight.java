@@ -50,7 +50,7 @@ public final class Preflight {
     public void checkHost() throws IOException {
         checkPorts(null);
         for (Path directory : host.dataDirectories()) {
-            judgeDisk(directory, medianSyncMs(directory));
+            assessDisk(directory, medianSyncMs(directory));
         }
     }
 
@@ -94,7 +94,7 @@ public final class Preflight {
     void checkMember(InitialMember member, String pin, Fields ticket) {
         ListenUrl url = member.peerUrls().get(0);
         PathCheck outward = PathCheck.of(url, host.config().cluster());
-        judgePath("this host", member.name(), url, outward);
+        assessPath("this host", member.name(), url, outward);
 
         try (JoinConnection connection = JoinConnection.open(Host.joinUrl(url), pin)) {
             long offsetMs = 0;
@@ -104,9 +104,9 @@ public final class Preflight {
                 offsetMs = Math.max(offsetMs, provenOffsetMs(beforeMs, theirsMs, System.currentTimeMillis()));
             }
             Fields inward = connection.call(ticket.with("request", "probe"));
-            judgePath(member.name(), "this host", host.peerUrl(), PathCheck.from(inward));
+            assessPath(member.name(), "this host", host.peerUrl(), PathCheck.from(inward));
             checkSource(member.name(), outward.source(), Host.items(inward.text("addresses")));
-            judgeClock(member.name(), offsetMs);
+            assessClock(member.name(), offsetMs);
         } catch (IOException e) {
             fail("tcp", "member " + member.name() + " cannot check this host: " + e.getMessage());
         }
@@ -117,7 +117,7 @@ public final class Preflight {
         return Math.max(0, Math.max(beforeMs - theirsMs, theirsMs - afterMs));
     }
 
-    void judgeClock(String member, long offsetMs) {
+    void assessClock(String member, long offsetMs) {
         if (offsetMs > CLOCK_OFFSET_MS_MAX) {
             fail(
                     "clock",
@@ -128,7 +128,7 @@ public final class Preflight {
         }
     }
 
-    void judgeDisk(Path directory, double syncMs) {
+    void assessDisk(Path directory, double syncMs) {
         String finding = String.format(Locale.ROOT, "an fsync for %s takes %.1f ms", directory, syncMs);
         String remedy = ", and writes wait for it; put --data-dir on a local SSD";
         if (syncMs > SYNC_MS_MAX) {
@@ -144,7 +144,7 @@ public final class Preflight {
         out.accept("warning: " + finding);
     }
 
-    private void judgePath(String from, String to, ListenUrl url, PathCheck path) {
+    private void assessPath(String from, String to, ListenUrl url, PathCheck path) {
         String direction = " from " + from + " to " + to;
         String port = " port " + url.port() + " of " + url.host() + " in the firewalls between them";
         if (!path.isTcpOpen()) {

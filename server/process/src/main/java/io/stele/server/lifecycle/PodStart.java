@@ -3,8 +3,8 @@ package io.stele.server.lifecycle;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.directory.FormerLineage;
+import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.RecoveryRequest;
-import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.StartRule;
 import io.stele.server.lifecycle.rules.StartRule.Decision;
 import io.stele.server.lifecycle.rules.Survey;
@@ -129,7 +129,7 @@ public final class PodStart {
             // A member without a quorum could name an earlier member at this address.
             case JOIN -> {
                 volume.endBootstrap(); // 'rm data/*' leaves the marks
-                yield flags("existing", pod -> survey.pod(pod).state() == Sighting.State.QUORUM, false);
+                yield flags("existing", pod -> survey.pod(pod).state() == PodStatus.State.QUORUM, false);
             }
             case BOOTSTRAP -> bootstrap();
             case MOVE -> {

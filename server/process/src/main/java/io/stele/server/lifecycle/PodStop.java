@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle;
 
-import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.StopPlace;
 import io.stele.server.lifecycle.rules.StopRule;
 import io.stele.server.lifecycle.rules.Survey;

@@ -3,10 +3,10 @@ package io.stele.server.lifecycle;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.join.MemberConnection;
 import io.stele.server.lifecycle.rules.ListedMember;
+import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.ResizeRule;
 import io.stele.server.lifecycle.rules.ResizeRule.Action;
 import io.stele.server.lifecycle.rules.ResizeRule.Step;
-import io.stele.server.lifecycle.rules.Sighting;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.transport.ApiError;
 import io.stele.transport.PrintableText;
@@ -131,9 +131,9 @@ public final class ResizeJob {
     private ListenUrl clientUrl(Survey survey, int changedPod) {
         List<String> urls = new ArrayList<>();
         for (int pod = 0; pod < survey.pods().size(); pod++) {
-            Sighting sighting = survey.pod(pod);
-            ListedMember listed = sighting.listedAt(pod);
-            if (pod != changedPod && sighting.state() == Sighting.State.QUORUM && listed.isVoter()) {
+            PodStatus status = survey.pod(pod);
+            ListedMember listed = status.listedAt(pod);
+            if (pod != changedPod && status.state() == PodStatus.State.QUORUM && listed.isVoter()) {
                 surveyor.clientUrls(listed.id()).stream()
                         .filter(url -> url.startsWith("http"))
                         .forEach(urls::add);

@@ -6,7 +6,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.check.StoredSurvivor;
 import io.stele.server.directory.WalDirectory;
 import io.stele.server.lifecycle.rules.ListedMember;
-import io.stele.server.lifecycle.rules.Sighting;
+import io.stele.server.lifecycle.rules.PodStatus;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.lifecycle.rules.VolumeReport;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
@@ -111,7 +111,7 @@ public final class StoredMember {
 
     /** For a recovery: adds the log on this pod's disk to a survey in which its member is stopped and others run. */
     public static Survey addTo(Survey survey, int self, Path directory, Path walDirectory, Roster roster) {
-        if (survey.pod(self).state() != Sighting.State.NO_MEMBER || !survey.hasMember()) {
+        if (survey.pod(self).state() != PodStatus.State.NO_MEMBER || !survey.hasMember()) {
             return survey;
         }
         long clusterId = read(directory, walDirectory, roster, peerUrls -> true).clusterId();
@@ -119,7 +119,7 @@ public final class StoredMember {
             return survey;
         }
 
-        List<Sighting> pods = new ArrayList<>(survey.pods());
+        List<PodStatus> pods = new ArrayList<>(survey.pods());
         pods.set(self, survey.pod(self).withStored(clusterId, survivor(directory, walDirectory)));
         return new Survey(pods, survey.replicas());
     }

@@ -6,8 +6,8 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.join.MemberConnection;
 import io.stele.server.join.MemberConnection.MemberList;
 import io.stele.server.lifecycle.rules.ListedMember;
-import io.stele.server.lifecycle.rules.Sighting;
-import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.PodStatus;
+import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.Survey;
 import io.stele.server.network.PeerNetwork;
 import io.stele.transport.PrintableText;
@@ -86,21 +86,21 @@ public final class Surveyor {
 
     /** For a pod that knows that its own member is not running. */
     Survey surveyWithout(int self, boolean asksVolumes) {
-        List<CompletableFuture<Sighting>> sightings = new ArrayList<>();
+        List<CompletableFuture<PodStatus>> statuses = new ArrayList<>();
         for (int i = 0; i < roster.pods().size(); i++) {
             int pod = i;
             String name = roster.name(pod);
-            sightings.add(
+            statuses.add(
                     pod == self
-                            ? CompletableFuture.completedFuture(Sighting.without(name, State.NO_MEMBER, ""))
+                            ? CompletableFuture.completedFuture(PodStatus.without(name, State.NO_MEMBER, ""))
                             : CompletableFuture.supplyAsync(
                                             () -> look(pod, asksVolumes), task -> Daemons.start("survey", task))
                                     .completeOnTimeout(
-                                            Sighting.without(name, State.SILENT, "timed out"),
+                                            PodStatus.without(name, State.SILENT, "timed out"),
                                             POD_TIMEOUT_MS,
                                             TimeUnit.MILLISECONDS));
         }
-        return new Survey(sightings.stream().map(CompletableFuture::join).toList(), roster.replicas());
+        return new Survey(statuses.stream().map(CompletableFuture::join).toList(), roster.replicas());
     }
 
     /** The client URLs that a member has published, as of the last survey in which it answered. */
@@ -112,26 +112,26 @@ public final class Surveyor {
         return new PeerAddress(url.host(), url.port(), url.isTls());
     }
 
-    private Sighting look(int pod, boolean asksVolume) {
+    private PodStatus look(int pod, boolean asksVolume) {
         String name = roster.name(pod);
         try {
             InetAddress.getAllByName(roster.url(pod).host());
         } catch (UnknownHostException e) {
             // Java reports EAI_AGAIN only as text, which bin/stele keeps in English.
             return String.valueOf(e.getMessage()).contains("Temporary failure")
-                    ? Sighting.without(name, State.SILENT, "DNS does not answer")
-                    : Sighting.without(name, State.NO_ADDRESS, "unknown host");
+                    ? PodStatus.without(name, State.SILENT, "DNS does not answer")
+                    : PodStatus.without(name, State.NO_ADDRESS, "unknown host");
         }
         try (MemberConnection member = MemberConnection.open(dialer, address(roster.url(pod)), TIMEOUT_MS)) {
             return ask(pod, member);
         } catch (ConnectException e) {
-            return Sighting.waiting(name, asksVolume ? VolumeReports.ask(roster.url(pod)) : null);
+            return PodStatus.waiting(name, asksVolume ? VolumeReports.ask(roster.url(pod)) : null);
         } catch (IOException | IndexOutOfBoundsException e) {
-            return Sighting.without(name, State.SILENT, PrintableText.of(MemberConnection.describe(e)));
+            return PodStatus.without(name, State.SILENT, PrintableText.of(MemberConnection.describe(e)));
         }
     }
 
-    private Sighting ask(int pod, MemberConnection member) throws IOException {
+    private PodStatus ask(int pod, MemberConnection member) throws IOException {
         String name = roster.name(pod);
         // Before the list: if the invitations have ended by now, the list has all of them.
         MemberConnection.Status status = member.status();
@@ -155,12 +155,12 @@ public final class Surveyor {
             }
         }
         if (!isOwn) {
-            return Sighting.without(name, State.SILENT, "a member with another name or peer URL has its address");
+            return PodStatus.without(name, State.SILENT, "a member with another name or peer URL has its address");
         }
         // A member that was just removed may still get an answer from its former leader.
         boolean hasQuorum = confirmed != null && listed.stream().anyMatch(each -> each.id() == member.memberId());
         State state = hasQuorum ? State.QUORUM : State.NO_QUORUM;
-        return new Sighting(
+        return new PodStatus(
                 name,
                 state,
                 member.clusterId(),

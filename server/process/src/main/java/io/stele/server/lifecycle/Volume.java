@@ -151,13 +151,13 @@ public final class Volume {
 
     /** The member could not read what another user prepares, least of all root. */
     private void requireMembersUser() throws IOException {
-        Path probe = Files.createTempFile(root, ".user", "");
+        Path testFile = Files.createTempFile(root, ".user", "");
         try {
-            if (!Files.getOwner(probe).equals(Files.getOwner(root.resolve(SERVER_FLAGS)))) {
+            if (!Files.getOwner(testFile).equals(Files.getOwner(root.resolve(SERVER_FLAGS)))) {
                 throw wrongUser();
             }
         } finally {
-            Files.delete(probe);
+            Files.delete(testFile);
         }
     }
 

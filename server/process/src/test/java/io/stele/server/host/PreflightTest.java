@@ -51,8 +51,8 @@ class PreflightTest {
 
     private Preflight badHost(List<String> ignored) {
         Preflight preflight = new Preflight(null, ignored, lines::add);
-        preflight.judgeClock("m1", 5_000);
-        preflight.judgeDisk(Path.of("data"), 300);
+        preflight.assessClock("m1", 5_000);
+        preflight.assessDisk(Path.of("data"), 300);
         return preflight;
     }
 }

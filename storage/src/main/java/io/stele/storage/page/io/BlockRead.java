@@ -4,7 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** One call to the disk in a {@link ReadQueue}, and the fetches that wait for it. */
+/** One call to the disk in a {@link DiskReadQueue}, and the fetches that wait for it. */
 final class BlockRead {
     final int block;
     final Set<Fetch> waiters = new LinkedHashSet<>(2);

@@ -32,7 +32,7 @@ public final class Fetch {
     public boolean isComplete;
 
     /** The queue that it has last waited in; null if none. */
-    ReadQueue queue;
+    DiskReadQueue queue;
 
     /** For the member's own work, such as a snapshot or a sweep. The caller polls {@link #isWaiting}. */
     public Fetch() {

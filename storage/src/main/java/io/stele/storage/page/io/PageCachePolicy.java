@@ -18,7 +18,8 @@ public final class PageCachePolicy {
 
     /**
      * The time that the node thread spends in duty cycles between two samples, and so the longest that it waits for the
-     * disk before a further read gets a dry run. A sample is a system call, and a sleeping thread has nothing to report.
+     * disk before a further read gets a dry run. A sample is a system call, and a sleeping thread has nothing to
+     * report.
      */
     public static final long SAMPLE_INTERVAL_NS = 5_000_000;
 
@@ -46,7 +47,7 @@ public final class PageCachePolicy {
     private final BitSet formerValueRegions = new BitSet();
 
     private final BitSet evicted = new BitSet();
-    private final ReadQueue reads;
+    private final DiskReadQueue reads;
     private final ScanBuffers scanBuffers = new ScanBuffers();
     /** Pages that a dry run has found cached, each with its generation. Saves system calls for the branches. */
     private final long[] cachedPages = new long[CACHED_PAGES_MAX];
@@ -64,7 +65,7 @@ public final class PageCachePolicy {
 
     public PageCachePolicy(PageFile file) {
         this.file = file;
-        reads = new ReadQueue(file);
+        reads = new DiskReadQueue(file);
         blockBytes = file.meta().blockBytes;
         regionBlocks = file.meta().regionBytes / blockBytes;
         markAllUntouched();
@@ -129,7 +130,7 @@ public final class PageCachePolicy {
         return scanBuffers;
     }
 
-    public ReadQueue reads() {
+    public DiskReadQueue reads() {
         return reads;
     }
 

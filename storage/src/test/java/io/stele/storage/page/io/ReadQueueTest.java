@@ -19,11 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of disk reads, on a disk that serves them one at a time. Time is counted in reads. */
 final class ReadQueueTest {
-    private static final int SHARE_MAX = PageCachePolicy.READS_MAX - ReadQueue.RESERVED_THREADS;
+    private static final int SHARE_MAX = PageCachePolicy.READS_MAX - DiskReadQueue.RESERVED_THREADS;
 
     private final FileStore files = new SimDisk().mount();
     private final PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(1 << 20));
-    private final ReadQueue queue = store.pageCache().reads();
+    private final DiskReadQueue queue = store.pageCache().reads();
     private final ArrayDeque<Runnable> disk = new ArrayDeque<>();
     private int nextBlock;
 
@@ -60,7 +60,7 @@ final class ReadQueueTest {
         Fetch entry = Fetch.ofLogEntry();
         readsUntilDone(request(entry, 1));
         for (int round = 0; round < 5; round++) {
-            assertEquals(ReadQueue.RESERVED_THREADS + 1, readsUntilDone(request(entry, 1)));
+            assertEquals(DiskReadQueue.RESERVED_THREADS + 1, readsUntilDone(request(entry, 1)));
         }
         endRead();
         assertEquals(SHARE_MAX, disk.size());

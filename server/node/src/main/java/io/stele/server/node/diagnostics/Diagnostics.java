@@ -115,8 +115,8 @@ public final class Diagnostics {
     }
 
     public Reports reports(Responder responder, WatchHub watches, IntSupplier pendingCount) {
-        MetricsPage metrics =
-                new MetricsPage(config, log, state, peers, counters, this::writeMetrics, pendingCount, watches);
+        NodeMetricsWriter metrics =
+                new NodeMetricsWriter(config, log, state, peers, counters, this::writeMetrics, pendingCount, watches);
         return new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson);
     }
 

@@ -23,8 +23,8 @@ public final class PeerMonitor {
 
     private static final class Peer {
         private boolean hadContact;
-        private boolean isStopped;
-        private boolean hasStopped;
+        private boolean isPortClosed;
+        private boolean hasEverStopped;
         private long stoppedNs;
         private boolean isReported;
         private long heardNs;
@@ -48,7 +48,7 @@ public final class PeerMonitor {
         Peer peer = tracked.get(memberId);
         if (peer != null) {
             peer.hadContact = true;
-            peer.isStopped = false;
+            peer.isPortClosed = false;
             peer.heardNs = nowNs;
         }
     }
@@ -65,13 +65,13 @@ public final class PeerMonitor {
     public void onStopped(long memberId, long nowNs) {
         leadership.onPeerStopped(memberId, nowNs);
         Peer peer = tracked.get(memberId);
-        if (peer != null && peer.hadContact && !peer.isStopped) {
-            peer.isStopped = true;
+        if (peer != null && peer.hadContact && !peer.isPortClosed) {
+            peer.isPortClosed = true;
             // A member that has moved keeps sending while its old address reports a closed port.
-            if (!peer.hasStopped || nowNs - peer.stoppedNs >= SILENT_NS) {
+            if (!peer.hasEverStopped || nowNs - peer.stoppedNs >= SILENT_NS) {
                 LOG.info("member {} has stopped: its peer port is closed", peers.describe(memberId));
             }
-            peer.hasStopped = true;
+            peer.hasEverStopped = true;
             peer.stoppedNs = nowNs;
         }
     }
@@ -80,7 +80,7 @@ public final class PeerMonitor {
     public boolean isActive(long memberId, long nowNs) {
         Peer peer = tracked.get(memberId);
         return memberId == raft.memberId()
-                || (peer != null && peer.hadContact && !peer.isStopped && nowNs - peer.heardNs < SILENT_NS);
+                || (peer != null && peer.hadContact && !peer.isPortClosed && nowNs - peer.heardNs < SILENT_NS);
     }
 
     /** Entries that the member has not acknowledged; -1 unless this member is the leader. */
@@ -138,7 +138,7 @@ public final class PeerMonitor {
             return; // OriginCheck logs the cause
         }
         long silentNs = nowNs - peer.heardNs;
-        if (silentNs >= (peer.isStopped || !peer.hadContact ? RESTART_NS : WARN_AFTER_NS)) {
+        if (silentNs >= (peer.isPortClosed || !peer.hadContact ? RESTART_NS : WARN_AFTER_NS)) {
             LOG.warn(
                     "follower {} is unreachable: no message for {} s, {} entries behind; check its process and UDP"
                             + " traffic to its peer port",

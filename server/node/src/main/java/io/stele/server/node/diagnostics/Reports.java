@@ -31,7 +31,7 @@ public final class Reports {
     private final StateView state;
     private final Responder responder;
     private final QuorumMonitor quorum;
-    private final MetricsPage metrics;
+    private final NodeMetricsWriter metrics;
     private final BiFunction<Accounts, Long, String> statusPage;
     private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -43,7 +43,7 @@ public final class Reports {
             StateView state,
             Responder responder,
             QuorumMonitor quorum,
-            MetricsPage metrics,
+            NodeMetricsWriter metrics,
             BiFunction<Accounts, Long, String> statusPage) {
         this.config = config;
         this.state = state;

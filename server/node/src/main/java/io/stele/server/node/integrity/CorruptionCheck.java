@@ -3,7 +3,7 @@ package io.stele.server.node.integrity;
 import io.stele.consensus.RaftStatus;
 import io.stele.membership.Membership;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.DigestHistory;
+import io.stele.server.node.state.RecentDigests;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -56,7 +56,7 @@ public final class CorruptionCheck {
     private final RaftStatus raft;
     private final StateView state;
     private final StateIntegrity integrity;
-    private final DigestHistory digests;
+    private final RecentDigests digests;
     private final Peers peers;
     private final long intervalNs;
     private DigestRound round = new DigestRound();
@@ -65,8 +65,8 @@ public final class CorruptionCheck {
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final DigestProbeDecoder probe = new DigestProbeDecoder();
-    private final DigestProbeEncoder probeEncoder = new DigestProbeEncoder();
+    private final DigestProbeDecoder leaderDigest = new DigestProbeDecoder();
+    private final DigestProbeEncoder leaderDigestEncoder = new DigestProbeEncoder();
     private final DigestReplyDecoder reply = new DigestReplyDecoder();
     private final DigestReplyEncoder replyEncoder = new DigestReplyEncoder();
     private final DigestVerdictDecoder verdict = new DigestVerdictDecoder();
@@ -86,7 +86,7 @@ public final class CorruptionCheck {
             RaftStatus raft,
             StateView state,
             StateIntegrity integrity,
-            DigestHistory digests,
+            RecentDigests digests,
             Peers peers,
             long intervalNs,
             long nowNs) {
@@ -145,7 +145,7 @@ public final class CorruptionCheck {
         round.open(membership, raft.term(), logIndex);
         round.answer(
                 raft.memberId(), state.machine().digestLow(), state.machine().digestHigh());
-        sendProbes(nowNs);
+        sendDigests(nowNs);
     }
 
     private boolean isDue(long nowNs) {
@@ -159,15 +159,15 @@ public final class CorruptionCheck {
             return 1;
         }
         if (nowNs - askedNs >= REPEAT_NS) {
-            sendProbes(nowNs);
+            sendDigests(nowNs);
         }
         return 0;
     }
 
-    private void sendProbes(long nowNs) {
+    private void sendDigests(long nowNs) {
         askedNs = nowNs;
         int self = place(raft.memberId());
-        probeEncoder
+        leaderDigestEncoder
                 .wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .term(raft.term())
                 .logIndex(round.logIndex())
@@ -255,40 +255,42 @@ public final class CorruptionCheck {
 
     // The follower
 
-    public void onProbe(long memberId, DirectBuffer source, int offset, int length) {
+    public void onLeaderDigest(long memberId, DirectBuffer source, int offset, int length) {
         int at = blockAt(source, offset, length, DigestProbeDecoder.BLOCK_LENGTH);
-        probe.wrap(source, at, header.blockLength(), header.version());
-        if (!isFromLeader(memberId, probe.term())) {
+        leaderDigest.wrap(source, at, header.blockLength(), header.version());
+        if (!isFromLeader(memberId, leaderDigest.term())) {
             return;
         }
-        if (probe.digestVersion() > DIGEST_VERSION) {
-            throw new UnsupportedVersionException("the leader's digest version", probe.digestVersion(), DIGEST_VERSION);
+        if (leaderDigest.digestVersion() > DIGEST_VERSION) {
+            throw new UnsupportedVersionException(
+                    "the leader's digest version", leaderDigest.digestVersion(), DIGEST_VERSION);
         }
-        if (probe.digestVersion() < DIGEST_VERSION) {
-            throw new MalformedMessageException("no release uses digest version " + probe.digestVersion());
+        if (leaderDigest.digestVersion() < DIGEST_VERSION) {
+            throw new MalformedMessageException("no release uses digest version " + leaderDigest.digestVersion());
         }
-        integrity.corruptCluster(probe.corrupt() == 1, probe.logIndex());
+        integrity.corruptCluster(leaderDigest.corrupt() == 1, leaderDigest.logIndex());
         if (state.isFenced()) {
             return; // a fenced member's digest is known to be wrong
         }
-        dispute = probe.corrupt() == 1 ? differenceFrom(memberId) : null;
-        requestedIndex = probe.logIndex();
-        requestedTerm = probe.term();
+        dispute = leaderDigest.corrupt() == 1 ? differenceFrom(memberId) : null;
+        requestedIndex = leaderDigest.logIndex();
+        requestedTerm = leaderDigest.term();
         requestedBy = memberId;
         answer();
     }
 
     /** The next leader has to know which members differed, to notice when an operator removes one of them. */
     private DigestRound differenceFrom(long leaderId) {
-        boolean isKnown = digests.find(probe.logIndex());
-        boolean differs = isKnown && (digests.low() != probe.digestLow() || digests.high() != probe.digestHigh());
+        boolean isKnown = digests.find(leaderDigest.logIndex());
+        boolean differs =
+                isKnown && (digests.low() != leaderDigest.digestLow() || digests.high() != leaderDigest.digestHigh());
         if (!differs) {
             return dispute; // not applied yet, or the difference is between other members
         }
         DigestRound difference = new DigestRound();
-        difference.open(raft.membership(), probe.term(), probe.logIndex());
+        difference.open(raft.membership(), leaderDigest.term(), leaderDigest.logIndex());
         difference.answer(raft.memberId(), digests.low(), digests.high());
-        difference.answer(leaderId, probe.digestLow(), probe.digestHigh());
+        difference.answer(leaderId, leaderDigest.digestLow(), leaderDigest.digestHigh());
         difference.close();
         return difference;
     }

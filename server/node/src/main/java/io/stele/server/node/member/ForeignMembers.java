@@ -19,9 +19,9 @@ final class ForeignMembers {
     /** The sender of a probe chooses its ID. */
     private static final int COUNT_MAX = 64;
 
-    private record Sighting(long seenNs, long loggedNs) {}
+    private record PodStatus(long seenNs, long loggedNs) {}
 
-    private final Long2ObjectHashMap<Sighting> sightings = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PodStatus> statuses = new Long2ObjectHashMap<>();
 
     void onLostMember(MemberHistory member, long nowNs) {
         if (note(member.memberId(), nowNs)) {
@@ -50,22 +50,22 @@ final class ForeignMembers {
     }
 
     void expire(long nowNs) {
-        sightings.values().removeIf(sighting -> nowNs - sighting.seenNs() >= AGE_NS_MAX);
+        statuses.values().removeIf(status -> nowNs - status.seenNs() >= AGE_NS_MAX);
     }
 
     int countWithout(LongPredicate isCounted) {
         return (int)
-                sightings.keySet().stream().filter(id -> !isCounted.test(id)).count();
+                statuses.keySet().stream().filter(id -> !isCounted.test(id)).count();
     }
 
     /** Returns whether a log line is due. */
     private boolean note(long memberId, long nowNs) {
-        Sighting before = sightings.get(memberId);
-        if (before == null && sightings.size() == COUNT_MAX) {
+        PodStatus before = statuses.get(memberId);
+        if (before == null && statuses.size() == COUNT_MAX) {
             return false;
         }
         boolean logs = before == null || nowNs - before.loggedNs() >= LOG_INTERVAL_NS;
-        sightings.put(memberId, new Sighting(nowNs, logs ? nowNs : before.loggedNs()));
+        statuses.put(memberId, new PodStatus(nowNs, logs ? nowNs : before.loggedNs()));
         return logs;
     }
 }

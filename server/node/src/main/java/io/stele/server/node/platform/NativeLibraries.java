@@ -58,11 +58,11 @@ public final class NativeLibraries {
 
     static boolean allowsExecution(Path directory) {
         try {
-            Path probe = Files.createTempFile(directory, ".stele-exec", ".probe");
+            Path testFile = Files.createTempFile(directory, ".stele-exec", ".tmp");
             try {
-                return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+                return testFile.toFile().setExecutable(true) && Files.isExecutable(testFile);
             } finally {
-                Files.delete(probe);
+                Files.delete(testFile);
             }
         } catch (IOException e) {
             LOG.debug("cannot unpack native libraries into {}: {}", directory, e.toString());

@@ -37,7 +37,7 @@ public final class StateStore implements StateView, AutoCloseable {
     private final WriterAgent writerAgent;
     private final NanoClock clock;
     private final StateIntegrity integrity;
-    private final DigestHistory digests = new DigestHistory();
+    private final RecentDigests digests = new RecentDigests();
     private final BackgroundWork background;
     private OpenState current;
     private PageStore store;
@@ -193,7 +193,7 @@ public final class StateStore implements StateView, AutoCloseable {
         return integrity;
     }
 
-    public DigestHistory digests() {
+    public RecentDigests digests() {
         return digests;
     }
 

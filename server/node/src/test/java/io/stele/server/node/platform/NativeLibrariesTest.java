@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NativeLibrariesTest {
     @Test
-    void shouldProbeADirectoryAndLeaveNothingThere(@TempDir Path directory) {
+    void shouldTestADirectoryAndLeaveNothingThere(@TempDir Path directory) {
         assertTrue(NativeLibraries.allowsExecution(directory));
         assertFalse(NativeLibraries.allowsExecution(directory.resolve("absent")));
         assertEquals(0, directory.toFile().list().length);

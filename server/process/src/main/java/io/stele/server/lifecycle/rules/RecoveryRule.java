@@ -51,7 +51,7 @@ public final class RecoveryRule {
                     + String.join(", ", unseen.values())
                     + "; start them, or if their data can never return, name them in --lost";
         }
-        for (Sighting list : survey.pods()) {
+        for (PodStatus list : survey.pods()) {
             int availableCount = Survey.voterCount(
                     list,
                     pod -> !lost.contains(survey.pod(pod).name())
@@ -71,12 +71,12 @@ public final class RecoveryRule {
     /** The name and a description of each other pod or voter whose data the survey does not show. */
     private static Map<String, String> unseen(String ownName, VolumeReport moved, Survey survey) {
         Map<String, String> unseen = new LinkedHashMap<>();
-        for (Sighting pod : survey.concerned(each -> !each.hasMember() && !each.isEmpty())) {
+        for (PodStatus pod : survey.concerned(each -> !each.hasMember() && !each.isEmpty())) {
             if (!pod.name().equals(ownName) && !movesWith(pod, moved)) {
                 unseen.put(pod.name(), Survey.describe(List.of(pod)));
             }
         }
-        for (Sighting list : survey.pods()) {
+        for (PodStatus list : survey.pods()) {
             for (ListedMember member : list.members()) {
                 if (member.pod() == ListedMember.NO_POD && member.isStarted()) {
                     unseen.putIfAbsent(member.name(), member.name() + " (not in the roster)");
@@ -94,14 +94,14 @@ public final class RecoveryRule {
         return unseen;
     }
 
-    private static boolean movesWith(Sighting pod, VolumeReport moved) {
+    private static boolean movesWith(PodStatus pod, VolumeReport moved) {
         return moved != null && pod.misplaced() != null && pod.volume().clusterId() == moved.clusterId();
     }
 
     /** The newest log among a majority has every acknowledged write. */
     private static String newerVolume(VolumeReport own, List<String> lost, Survey survey) {
-        Sighting newest = null;
-        for (Sighting pod : survey.pods()) {
+        PodStatus newest = null;
+        for (PodStatus pod : survey.pods()) {
             if (!movesWith(pod, own)
                     || lost.contains(pod.name())
                     || addsNothing(own.origin(), pod.volume().origin())) {
@@ -127,17 +127,17 @@ public final class RecoveryRule {
         return !other.isProvisional() && !other.matches(own);
     }
 
-    private static String foreignData(Sighting pod) {
+    private static String foreignData(PodStatus pod) {
         return "the data of " + pod.name() + " has another origin (a bootstrap, restore or recovery of its own), so the"
                 + " logs do not show which is newer; run the command where the data that you want is, and name the"
                 + " members of the other origin in --lost";
     }
 
-    private static String newerSurvivor(Sighting own, List<String> lost, Survey survey) {
+    private static String newerSurvivor(PodStatus own, List<String> lost, Survey survey) {
         if (own.survivor() != null && own.survivor().isFenced()) {
             return "the state of " + own.name() + " is damaged; recover from another member, or restore a backup";
         }
-        List<Sighting> others = survey.pods().stream()
+        List<PodStatus> others = survey.pods().stream()
                 .filter(pod -> pod.hasMember() && !pod.name().equals(own.name()) && !lost.contains(pod.name()))
                 .filter(pod -> own.clusterId() == 0 || pod.clusterId() == own.clusterId())
                 .toList();
@@ -149,9 +149,9 @@ public final class RecoveryRule {
                     + Survey.describe(others) + "; start it, or recover from one of those, or name them in --lost";
         }
 
-        List<Sighting> all = new ArrayList<>(others);
+        List<PodStatus> all = new ArrayList<>(others);
         all.add(0, own);
-        List<Sighting> unknown =
+        List<PodStatus> unknown =
                 all.stream().filter(pod -> pod.survivor() == null).toList();
         if (!unknown.isEmpty()) {
             return "the logs cannot be compared, because an older release runs on " + Survey.describe(unknown)
@@ -160,13 +160,13 @@ public final class RecoveryRule {
 
         ClusterOrigin origin = own.survivor().origin();
         all.removeIf(pod -> addsNothing(origin, pod.survivor().origin()));
-        for (Sighting pod : all) {
+        for (PodStatus pod : all) {
             if (isForeign(origin, pod.survivor().origin())) {
                 return foreignData(pod);
             }
         }
         all.sort(Comparator.comparing(pod -> pod.survivor().isFenced())); // of equals, name one that is intact
-        Sighting newest = LogEnd.newest(all, pod -> pod.survivor().log());
+        PodStatus newest = LogEnd.newest(all, pod -> pod.survivor().log());
         if (newest.name().equals(own.name())) {
             return null;
         }

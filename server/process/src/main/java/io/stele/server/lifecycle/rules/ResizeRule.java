@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.PodStatus.State;
 import java.util.List;
 
 /**
@@ -37,7 +37,7 @@ public final class ResizeRule {
      * @param restartsPods whether the upgrade restarts each pod, from the last to the first
      */
     public static Step decide(Survey survey, int previousReplicas, boolean restartsPods) {
-        Sighting quorum = survey.quorum();
+        PodStatus quorum = survey.quorum();
         if (quorum == null) {
             return withoutQuorum(survey, previousReplicas);
         }
@@ -75,7 +75,7 @@ public final class ResizeRule {
     }
 
     private static Step withoutQuorum(Survey survey, int previousReplicas) {
-        List<Sighting> silent = survey.concerned(pod -> pod.state() == State.SILENT);
+        List<PodStatus> silent = survey.concerned(pod -> pod.state() == State.SILENT);
         if (!silent.isEmpty()) {
             return step(Action.WAIT, "no quorum answers, and these pods cannot be reached: " + Survey.describe(silent));
         }
@@ -120,7 +120,7 @@ public final class ResizeRule {
      * they are now. A single member cannot be restarted without an outage.
      */
     private static String dangerOfRestarts(Survey survey) {
-        Sighting quorum = survey.quorum();
+        PodStatus quorum = survey.quorum();
         int replicas = survey.replicas();
         for (int i = replicas - 1; i >= 0 && replicas > 1; i--) {
             int stopped = i;
@@ -129,7 +129,7 @@ public final class ResizeRule {
             int leftCount =
                     laterCount + Survey.voterCount(quorum, pod -> pod < stopped && survey.isServing(quorum, pod));
             if (survey.isServing(quorum, stopped) && leftCount <= voterCount / 2) {
-                List<Sighting> absent = survey.pods().subList(0, stopped).stream()
+                List<PodStatus> absent = survey.pods().subList(0, stopped).stream()
                         .filter(pod -> !isServingVoter(quorum, pod))
                         .toList();
                 return "restarting " + survey.pod(stopped).name() + " would cost the quorum, because these pods are"
@@ -139,7 +139,7 @@ public final class ResizeRule {
         return null;
     }
 
-    private static boolean isServingVoter(Sighting quorum, Sighting pod) {
+    private static boolean isServingVoter(PodStatus quorum, PodStatus pod) {
         return pod.state() == State.QUORUM
                 && quorum.members().stream().anyMatch(member -> member.id() == pod.memberId() && member.isVoter());
     }

@@ -70,7 +70,7 @@ public final class StartRule {
                     "the volume is empty and no quorum answers; if a majority of the volumes is lost, run"
                             + " 'stele recover' in a pod that has data");
         }
-        String silent = Survey.describe(survey.concerned(pod -> pod.state() == Sighting.State.SILENT));
+        String silent = Survey.describe(survey.concerned(pod -> pod.state() == PodStatus.State.SILENT));
         return new Decision(
                 Action.REPORT_EMPTY,
                 "the volume is empty and no member answers; only an installation bootstraps a cluster, and after a"
@@ -112,8 +112,8 @@ public final class StartRule {
         if (data.exists() && data.memberId() == 0) {
             return new Decision(Action.RESUME, "the member's identity cannot be read; the server will name the cause");
         }
-        for (Sighting pod : survey.pods()) {
-            if (pod.state() == Sighting.State.QUORUM && pod.lists(data.clusterId(), data.memberId())) {
+        for (PodStatus pod : survey.pods()) {
+            if (pod.state() == PodStatus.State.QUORUM && pod.lists(data.clusterId(), data.memberId())) {
                 ListedMember here = pod.listedAt(self);
                 if (here != null && here.id() == data.memberId()) {
                     return new Decision(Action.RESUME, "the quorum lists this volume's member");

@@ -11,9 +11,9 @@ public final class StopRule {
      * @param place as read before the survey began
      */
     public static String obstacle(int self, Survey survey, StopPlace place) {
-        Sighting own = survey.pod(self);
-        Sighting quorum = survey.quorum();
-        Sighting list = quorum == null ? own : quorum;
+        PodStatus own = survey.pod(self);
+        PodStatus quorum = survey.quorum();
+        PodStatus list = quorum == null ? own : quorum;
         ListedMember listed = list.listedAt(self);
         // One or two members can never spare one. But two that are left of more are in the middle of a resize.
         int memberCount = list.members().size();

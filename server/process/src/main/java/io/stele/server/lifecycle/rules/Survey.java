@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.PodStatus.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -11,18 +11,18 @@ import java.util.function.Predicate;
  *
  * @param replicas how many of them, from the first, should be members
  */
-public record Survey(List<Sighting> pods, int replicas) {
+public record Survey(List<PodStatus> pods, int replicas) {
     public Survey {
         pods = List.copyOf(pods);
     }
 
-    public Sighting pod(int pod) {
+    public PodStatus pod(int pod) {
         return pods.get(pod);
     }
 
     /** The first answer that a quorum confirmed, or null. */
-    public Sighting quorum() {
-        for (Sighting pod : pods) {
+    public PodStatus quorum() {
+        for (PodStatus pod : pods) {
             if (pod.state() == State.QUORUM) {
                 return pod;
             }
@@ -31,7 +31,7 @@ public record Survey(List<Sighting> pods, int replicas) {
     }
 
     public boolean hasMember() {
-        return pods.stream().anyMatch(Sighting::hasMember);
+        return pods.stream().anyMatch(PodStatus::hasMember);
     }
 
     /** Whether a member list, or the volume of a waiting pod, has a member of this name. */
@@ -44,8 +44,8 @@ public record Survey(List<Sighting> pods, int replicas) {
 
     /** Names two pods whose quorums are of different clusters; null if there are none. */
     String conflict() {
-        for (Sighting one : pods) {
-            for (Sighting other : pods) {
+        for (PodStatus one : pods) {
+            for (PodStatus other : pods) {
                 if (one.state() == State.QUORUM
                         && other.state() == State.QUORUM
                         && !one.lists(other.clusterId(), other.memberId())) {
@@ -58,16 +58,16 @@ public record Survey(List<Sighting> pods, int replicas) {
     }
 
     /** Whether a pod has a member of this list, and a quorum confirmed that member's answer. */
-    boolean isServing(Sighting list, int pod) {
+    boolean isServing(PodStatus list, int pod) {
         return pod(pod).state() == State.QUORUM && isRunning(list, pod);
     }
 
-    boolean isRunning(Sighting list, int pod) {
+    boolean isRunning(PodStatus list, int pod) {
         return pod(pod).hasMember() && list.lists(pod(pod).clusterId(), pod(pod).memberId());
     }
 
     /** How many voters of a list are in pods that pass the test. */
-    static int voterCount(Sighting list, IntPredicate test) {
+    static int voterCount(PodStatus list, IntPredicate test) {
         int count = 0;
         for (ListedMember member : list.members()) {
             count += member.isVoter() && member.pod() != ListedMember.NO_POD && test.test(member.pod()) ? 1 : 0;
@@ -81,8 +81,8 @@ public record Survey(List<Sighting> pods, int replicas) {
     }
 
     /** The pods that pass the test, among those that should be members or that some member lists. */
-    List<Sighting> concerned(Predicate<Sighting> test) {
-        List<Sighting> found = new ArrayList<>();
+    List<PodStatus> concerned(Predicate<PodStatus> test) {
+        List<PodStatus> found = new ArrayList<>();
         for (int i = 0; i < pods.size(); i++) {
             int pod = i;
             if (test.test(pod(pod)) && (pod < replicas || pods.stream().anyMatch(list -> list.listedAt(pod) != null))) {
@@ -93,9 +93,9 @@ public record Survey(List<Sighting> pods, int replicas) {
     }
 
     /** Their names, each with its failure if it has one. */
-    static String describe(List<Sighting> sightings) {
+    static String describe(List<PodStatus> statuses) {
         List<String> parts = new ArrayList<>();
-        for (Sighting each : sightings) {
+        for (PodStatus each : statuses) {
             parts.add(each.failure().isEmpty() ? each.name() : each.name() + " (" + each.failure() + ")");
         }
         return String.join(", ", parts);

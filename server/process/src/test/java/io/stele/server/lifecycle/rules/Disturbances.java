@@ -127,8 +127,8 @@ final class Disturbances {
         if (world.slow != null || !observes) {
             return false;
         }
-        Map<Integer, Sighting> seen = new TreeMap<>();
-        early.forEach(pod -> seen.put(pod, world.sighting(observer, pod)));
+        Map<Integer, PodStatus> seen = new TreeMap<>();
+        early.forEach(pod -> seen.put(pod, world.status(observer, pod)));
         boolean mayPass = isJob ? Steps.visibleCluster(world) == null : !Steps.mustServeWithout(world, observer);
         world.slow = new SlowSurvey(observer, seen, isJob ? StopPlace.ALONE : world.stopPlace(observer), mayPass);
         return true;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.RecoveryRequest.Kind;
-import io.stele.server.lifecycle.rules.Sighting.State;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
 import io.stele.storage.wal.ClusterOrigin;
@@ -141,7 +141,7 @@ class RulesTest {
         assertNull(recoveryWithLogs("eeemm", log(3, 50), provisional));
         assertNotNull(recoveryWithLogs("eeemm", provisional, log(3, 50)));
 
-        Sighting olderRelease = copy(2, 3, 51, ClusterOrigin.UNDRAWN);
+        PodStatus olderRelease = copy(2, 3, 51, ClusterOrigin.UNDRAWN);
         Survey mixed = new Survey(List.of(copy(0, 3, 50), copy(1, 3, 50), olderRelease), 3);
         assertTrue(refusal(Kind.MOVE, 0, mixed).startsWith("p2 has newer data"));
     }
@@ -155,7 +155,7 @@ class RulesTest {
 
         List<ListedMember> members = List.of(
                 new ListedMember(1, 0, true, true), new ListedMember(2, ListedMember.NO_POD, true, true, "old"));
-        Survey survey = new Survey(List.of(new Sighting("p0", State.NO_QUORUM, 9, 1, log(1, 0), members, "")), 1);
+        Survey survey = new Survey(List.of(new PodStatus("p0", State.NO_QUORUM, 9, 1, log(1, 0), members, "")), 1);
         assertTrue(refusal(Kind.RESTORE, 0, survey).contains("old (not in the roster)"));
         assertNull(refusal(Kind.RESTORE, 0, survey, "old"));
     }
@@ -168,7 +168,7 @@ class RulesTest {
         assertNull(refusal(Kind.MOVE, 2, all));
         assertTrue(refusal(Kind.RECOVER, 2, all, "p0", "p1").contains("stele cluster move"));
 
-        Survey two = new Survey(List.of(copy(0, 3, 5), copy(1, 3, 5), Sighting.waiting("p2", VolumeReport.EMPTY)), 3);
+        Survey two = new Survey(List.of(copy(0, 3, 5), copy(1, 3, 5), PodStatus.waiting("p2", VolumeReport.EMPTY)), 3);
         assertTrue(refusal(Kind.MOVE, 0, two).contains("old2 (no waiting pod has its volume)"));
         assertNull(refusal(Kind.MOVE, 0, two, "old2"));
         assertTrue(refusal(Kind.MOVE, 2, survey("eem")).contains("nothing to move"));
@@ -201,7 +201,7 @@ class RulesTest {
         List<ListedMember> members = List.of(
                 new ListedMember(1, 0, true, true), new ListedMember(0xab, ListedMember.NO_POD, true, true, "old"));
         ResizeRule.Step step = ResizeRule.decide(
-                new Survey(List.of(new Sighting("p0", State.QUORUM, 9, 1, log(1, 0), members, "")), 1), 1, false);
+                new Survey(List.of(new PodStatus("p0", State.QUORUM, 9, 1, log(1, 0), members, "")), 1), 1, false);
         assertEquals(ResizeRule.Action.WAIT, step.action());
         assertTrue(step.reason().matches("member old .* member remove ab'.*"), step.reason());
     }
@@ -212,21 +212,21 @@ class RulesTest {
 
     /** From p3, beside p4. */
     private static String recoveryWithLogs(String pods, Survivor own, Survivor other) {
-        List<Sighting> all = new ArrayList<>(survey(pods).pods());
+        List<PodStatus> all = new ArrayList<>(survey(pods).pods());
         all.set(3, all.get(3).withStored(9, own));
-        all.set(4, new Sighting("p4", State.NO_QUORUM, 9, 5, other, all.get(4).members(), ""));
+        all.set(4, new PodStatus("p4", State.NO_QUORUM, 9, 5, other, all.get(4).members(), ""));
         return refusal(Kind.RECOVER, 3, new Survey(all, all.size()));
     }
 
-    private static Sighting copy(int pod, long term, long index) {
+    private static PodStatus copy(int pod, long term, long index) {
         return copy(pod, term, index, ORIGIN);
     }
 
-    private static Sighting copy(int pod, long term, long index, ClusterOrigin origin) {
+    private static PodStatus copy(int pod, long term, long index, ClusterOrigin origin) {
         List<ListedMember> voters = IntStream.range(0, 3)
                 .mapToObj(i -> new ListedMember(i + 1, ListedMember.NO_POD, true, true, "old" + i))
                 .toList();
-        return Sighting.waiting(
+        return PodStatus.waiting(
                 "p" + pod, new VolumeReport(9, pod + 1, "http://old:2380", term, index, voters, origin));
     }
 
@@ -250,16 +250,16 @@ class RulesTest {
         List<ListedMember> members = IntStream.range(0, pods.length())
                 .mapToObj(pod -> new ListedMember(pod + 1, pod, true, true))
                 .toList();
-        List<Sighting> sightings = IntStream.range(0, pods.length())
+        List<PodStatus> statuses = IntStream.range(0, pods.length())
                 .mapToObj(pod -> switch (pods.charAt(pod)) {
-                    case 'Q' -> new Sighting("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members, "");
-                    case 'm' -> new Sighting("p" + pod, State.NO_QUORUM, 9, pod + 1, log(1, pod), members, "");
-                    case '-' -> Sighting.without("p" + pod, State.NO_MEMBER, "");
-                    case 'e' -> Sighting.waiting("p" + pod, VolumeReport.EMPTY);
-                    case 'x' -> Sighting.without("p" + pod, State.NO_ADDRESS, "");
-                    default -> Sighting.without("p" + pod, State.SILENT, "");
+                    case 'Q' -> new PodStatus("p" + pod, State.QUORUM, 9, pod + 1, log(1, pod), members, "");
+                    case 'm' -> new PodStatus("p" + pod, State.NO_QUORUM, 9, pod + 1, log(1, pod), members, "");
+                    case '-' -> PodStatus.without("p" + pod, State.NO_MEMBER, "");
+                    case 'e' -> PodStatus.waiting("p" + pod, VolumeReport.EMPTY);
+                    case 'x' -> PodStatus.without("p" + pod, State.NO_ADDRESS, "");
+                    default -> PodStatus.without("p" + pod, State.SILENT, "");
                 })
                 .toList();
-        return new Survey(sightings, pods.length());
+        return new Survey(statuses, pods.length());
     }
 }

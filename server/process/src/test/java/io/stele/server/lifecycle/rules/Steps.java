@@ -136,17 +136,17 @@ final class Steps {
                 ? survey
                 : new Survey(
                         survey.pods().stream()
-                                .map(pod -> pod.state() == Sighting.State.NO_MEMBER
-                                        ? Sighting.waiting(pod.name(), VolumeReport.EMPTY)
+                                .map(pod -> pod.state() == PodStatus.State.NO_MEMBER
+                                        ? PodStatus.waiting(pod.name(), VolumeReport.EMPTY)
                                         : pod)
                                 .toList(),
                         survey.replicas());
     }
 
     /** After a reboot, every member knows only that its checkpoint is committed. */
-    private static Sighting atCheckpoint(Sighting pod) {
+    private static PodStatus atCheckpoint(PodStatus pod) {
         Survivor checkpoint = new Survivor(ClusterOrigin.LEGACY, new LogEnd(0, 1), false);
-        return new Sighting(
+        return new PodStatus(
                 pod.name(),
                 pod.state(),
                 pod.clusterId(),
@@ -208,7 +208,7 @@ final class Steps {
         Pod pod = world.pods[self];
         pod.erase();
         int asked = survey.pods().indexOf(survey.quorum());
-        ListedMember listed = world.sighting(self, asked).listedAt(self); // the server asks again
+        ListedMember listed = world.status(self, asked).listedAt(self); // the server asks again
         if (listed != null) {
             pod.cluster = world.pods[asked].cluster;
             pod.memberId = listed.id();
@@ -369,8 +369,8 @@ final class Steps {
             return false;
         }
         long clusterId = world.clusters.get(pod.cluster).id;
-        for (Sighting other : world.survey(self, world.replicas()).pods()) {
-            if (other.state() == Sighting.State.QUORUM && !other.lists(clusterId, pod.memberId)) {
+        for (PodStatus other : world.survey(self, world.replicas()).pods()) {
+            if (other.state() == PodStatus.State.QUORUM && !other.lists(clusterId, pod.memberId)) {
                 ListedMember successor = other.listedAt(self);
                 boolean isReplaced = successor != null
                         && !successor.isStarted()
@@ -451,7 +451,7 @@ final class Steps {
                 && world.isLed(asked)
                 && step.pod() >= 0
                 && Objects.equals(
-                        world.sighting(World.JOB, asked).listedAt(step.pod()),
+                        world.status(World.JOB, asked).listedAt(step.pod()),
                         survey.quorum().listedAt(step.pod()));
         boolean hasProgress = switch (step.action()) {
             case ADD -> isCurrent && add(world, asked, step.pod());
@@ -473,7 +473,7 @@ final class Steps {
     private static Survey withoutInvitations(Survey survey) {
         return new Survey(
                 survey.pods().stream()
-                        .map(pod -> new Sighting(
+                        .map(pod -> new PodStatus(
                                 pod.name(),
                                 pod.state(),
                                 pod.clusterId(),

@@ -1,6 +1,6 @@
 package io.stele.server.lifecycle.rules;
 
-import io.stele.server.lifecycle.rules.Sighting.State;
+import io.stele.server.lifecycle.rules.PodStatus.State;
 import io.stele.server.lifecycle.rules.VolumeState.Data;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
@@ -52,7 +52,7 @@ final class World {
      * @param isExcused whether there was no quorum to protect when it began, or a fault or command has
      * followed its answers. No rule can know of those. It excuses no new cluster.
      */
-    record SlowSurvey(int observer, Map<Integer, Sighting> seen, StopPlace place, boolean isExcused) {}
+    record SlowSurvey(int observer, Map<Integer, PodStatus> seen, StopPlace place, boolean isExcused) {}
 
     /** A pod and its volume. */
     static final class Pod implements Cloneable {
@@ -342,14 +342,14 @@ final class World {
     }
 
     Survey survey(int observer, int wantedReplicas) {
-        List<Sighting> sightings = new ArrayList<>(pods.length);
+        List<PodStatus> statuses = new ArrayList<>(pods.length);
         for (int pod = 0; pod < pods.length; pod++) {
-            sightings.add(
+            statuses.add(
                     isSurveying(observer) && slow.seen().containsKey(pod)
                             ? slow.seen().get(pod)
-                            : sighting(observer, pod));
+                            : status(observer, pod));
         }
-        return new Survey(sightings, wantedReplicas);
+        return new Survey(statuses, wantedReplicas);
     }
 
     boolean isSurveying(int observer) {
@@ -379,11 +379,11 @@ final class World {
         return new StopPlace(false, queue.subList(0, own), queue.subList(own + 1, queue.size()));
     }
 
-    Sighting sighting(int observer, int number) {
+    PodStatus status(int observer, int number) {
         Pod pod = pods[number];
         State absence = null;
         if (number == observer && !pod.isRunning) {
-            Sighting own = Sighting.waiting(name(number), volume(number).report());
+            PodStatus own = PodStatus.waiting(name(number), volume(number).report());
             return pod.cluster < 0 || pod.isUnreadable
                     ? own
                     : own.withStored(clusters.get(pod.cluster).id, survivor(number));
@@ -394,15 +394,15 @@ final class World {
         } else if (pod.dns == Dns.FOREIGN_MEMBER || pod.isFar != (observer != JOB && pods[observer].isFar)) {
             absence = State.SILENT;
         } else if (!pod.isRunning) {
-            return Sighting.waiting(name(number), volume(number).report());
+            return PodStatus.waiting(name(number), volume(number).report());
         }
         if (absence != null) {
-            return Sighting.without(name(number), absence, "");
+            return PodStatus.without(name(number), absence, "");
         }
         Cluster cluster = clusters.get(pod.cluster);
         List<ListedMember> members = pod.hasState ? members(cluster) : List.of();
         State state = pod.hasState && isLed(number) ? State.QUORUM : State.NO_QUORUM;
-        return new Sighting(
+        return new PodStatus(
                 name(number), state, cluster.id, pod.memberId, survivor(number), members, "", null, pod.invites);
     }
 
@@ -464,7 +464,7 @@ final class World {
         key.append(bits(revision.isAlways(), revision.hasBootstrapJob()));
     }
 
-    private static void append(StringBuilder key, Sighting seen) {
+    private static void append(StringBuilder key, PodStatus seen) {
         key.append(seen.name())
                 .append(seen.state())
                 .append((char) seen.clusterId())

@@ -10,7 +10,7 @@ import org.agrona.CloseHelper;
  * Carries filled buffers from the node to one network thread: a single-producer, single-consumer ring of connection and
  * buffer pairs.
  */
-final class Outbox {
+final class ReplyQueue {
     private final Recipient[] connections;
     private final ByteBuf[] buffers;
     private final SharedBytes[] tails;
@@ -24,7 +24,7 @@ final class Outbox {
 
     private long drainedPacedBytes;
 
-    Outbox(int capacity) {
+    ReplyQueue(int capacity) {
         assert BitUtil.isPowerOfTwo(capacity);
         connections = new Recipient[capacity];
         buffers = new ByteBuf[capacity];

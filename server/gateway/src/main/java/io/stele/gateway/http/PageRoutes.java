@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** The HTTP routes outside the API: version, health, metrics and the status page. */
-final class Pages {
+final class PageRoutes {
     private final Supplier<NodeCalls> calls;
     private final FrontEndContext context;
     private final String version;
     private final MethodTable methods;
     private final HealthCounts health = new HealthCounts();
 
-    Pages(Supplier<NodeCalls> calls, FrontEndContext context, MethodTable methods) {
+    PageRoutes(Supplier<NodeCalls> calls, FrontEndContext context, MethodTable methods) {
         this.calls = calls;
         this.context = context;
         version = context.serverVersion();

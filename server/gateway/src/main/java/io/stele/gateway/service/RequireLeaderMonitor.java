@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * 3 s as with etcd's defaults. Each thread has one,
  * which polls the node three times in that period while it has any streams.
  */
-public final class LeaderMonitor {
+public final class RequireLeaderMonitor {
     /** The first miss begins the period. */
     private static final int MISSES_MAX = 4;
 
@@ -28,7 +28,7 @@ public final class LeaderMonitor {
     private int misses;
     private boolean isScheduled;
 
-    public LeaderMonitor(NodeCalls node, int electionTimeoutMs) {
+    public RequireLeaderMonitor(NodeCalls node, int electionTimeoutMs) {
         this.node = node;
         intervalMs = Math.max(INTERVAL_MS_MIN, electionTimeoutMs);
     }
@@ -54,7 +54,7 @@ public final class LeaderMonitor {
             return;
         }
         checkLeader(node, failure -> {
-            // A busy node may refuse the probe, which says nothing about its leader.
+            // A busy node may refuse the status request, which says nothing about its leader.
             misses = NO_LEADER.equals(failure) ? misses + 1 : 0;
             if (misses >= MISSES_MAX) {
                 List<ResponseSink<?>> ended = List.copyOf(streams);

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Translates v3 watch events into v2 events: one for each request, one for a deleted directory with all its children,
  * and none for hidden nodes.
  */
-final class Wait {
+final class V2Watch {
     private final KeysRequest request;
     private final NodeRequests requests;
     private final KeyWait changes;
@@ -19,7 +19,7 @@ final class Wait {
     private final ArrayDeque<KeyWait.Change> waiting = new ArrayDeque<>();
     private boolean isLookingUp;
 
-    Wait(KeysRequest request, NodeRequests requests, KeyWait changes, Consumer<String> onEvent) {
+    V2Watch(KeysRequest request, NodeRequests requests, KeyWait changes, Consumer<String> onEvent) {
         this.request = request;
         this.requests = requests;
         this.changes = changes;
@@ -56,13 +56,13 @@ final class Wait {
     }
 
     private void written(KeyWait.Change change) {
-        Node node = Node.decode(change.pair());
+        V2Node node = V2Node.decode(change.pair());
         if (node.action() == Action.IMPLIED
                 || node.isRefreshed()
                 || request.path().hides(node.path())) {
             return;
         }
-        Node previous = change.previous() == null ? null : Node.decode(change.previous());
+        V2Node previous = change.previous() == null ? null : V2Node.decode(change.previous());
         emit(node.action(), node.written(node.revision()), previous);
     }
 
@@ -79,10 +79,10 @@ final class Wait {
                 endLookup(); // the directory's expiry was reported earlier
             } else if (isSwept || removal.path().equals(path) || revision == 1) {
                 Action action = isSwept ? Action.EXPIRE : removal.action();
-                removed(action, change.previous() == null ? null : Node.decode(change.previous()), revision);
+                removed(action, change.previous() == null ? null : V2Node.decode(change.previous()), revision);
             } else {
                 requests.key(at(removal.path().key(), revision - 1), before -> {
-                    Node node = before.getKvsCount() == 0 ? null : Node.decode(before.getKvs(0));
+                    V2Node node = before.getKvsCount() == 0 ? null : V2Node.decode(before.getKvs(0));
                     removed(removal.action(), node, revision);
                 });
             }
@@ -97,7 +97,7 @@ final class Wait {
                 .build();
     }
 
-    private void removed(Action action, Node node, long revision) {
+    private void removed(Action action, V2Node node, long revision) {
         if (node != null && !request.path().hides(node.path())) {
             emit(action, node.written(revision), node);
         }
@@ -112,7 +112,7 @@ final class Wait {
         }
     }
 
-    private void emit(Action action, Node node, Node previous) {
+    private void emit(Action action, V2Node node, V2Node previous) {
         onEvent.accept(KeysJson.event(action, node, previous, System.currentTimeMillis()));
     }
 }

@@ -12,18 +12,18 @@ import java.util.Locale;
  * Turns a v2 write into one v3 transaction, conditional on the {@link State} that was read. If a condition fails, the
  * transaction reads the state again and the caller decides anew.
  */
-final class Change {
+final class V2Write {
     private final KeysRequest request;
     private final State state;
     private final long lease;
     private final long expiresMs;
     private final TxnRequest.Builder txn = TxnRequest.newBuilder();
     private KeyPath target;
-    private Node previous;
-    private Node after;
+    private V2Node previous;
+    private V2Node after;
     private KeyPath leftover;
 
-    private Change(KeysRequest request, State state, long lease, long expiresMs) {
+    private V2Write(KeysRequest request, State state, long lease, long expiresMs) {
         this.request = request;
         this.state = state;
         this.lease = lease;
@@ -31,8 +31,8 @@ final class Change {
     }
 
     /** Throws if the state does not allow the request. {@code lease} expires the node at {@code expiresMs}, or is 0. */
-    static Change of(KeysRequest request, State state, long lease, long expiresMs) throws KeysException {
-        Change change = new Change(request, state, lease, expiresMs);
+    static V2Write of(KeysRequest request, State state, long lease, long expiresMs) throws KeysException {
+        V2Write change = new V2Write(request, state, lease, expiresMs);
         change.decide();
         change.txn.addAllFailure(State.reads(request.path()));
         return change;
@@ -42,12 +42,12 @@ final class Change {
         return txn.build();
     }
 
-    Node previous() {
+    V2Node previous() {
         return previous;
     }
 
     /** The node after the change, or before it for a deletion. */
-    Node after() {
+    V2Node after() {
         return after;
     }
 
@@ -74,7 +74,7 @@ final class Change {
         }
         int present = state.presentDepth();
         for (int depth = 1; depth <= Math.min(present, path.depth() - (isInOrderKey ? 0 : 1)); depth++) {
-            Node directory = state.node(depth);
+            V2Node directory = state.node(depth);
             if (!directory.isDirectory()) {
                 throw failure(KeysError.NOT_A_DIRECTORY, directory.path().toString());
             }
@@ -184,7 +184,7 @@ final class Change {
             return;
         }
         for (int depth = present + 1; depth < target.depth(); depth++) {
-            Node directory = Node.of(target.prefix(depth), Action.IMPLIED, true, 0, ByteString.EMPTY);
+            V2Node directory = V2Node.of(target.prefix(depth), Action.IMPLIED, true, 0, ByteString.EMPTY);
             txn.addCompare(isAbsent(directory.path().key()));
             txn.addSuccess(put(directory.path().key(), directory.encode(), 0));
         }
@@ -194,7 +194,7 @@ final class Change {
         }
         txn.addCompare(previous == null ? isAbsent(target.key()) : isAt(target.key(), previous.revision()));
         ByteString bytes = isDirectory ? ByteString.EMPTY : ByteString.copyFromUtf8(value);
-        after = Node.of(target, request.action(), isDirectory, createdIndex, bytes)
+        after = V2Node.of(target, request.action(), isDirectory, createdIndex, bytes)
                 .expiring(expiresMs, lease, request.refresh());
         txn.addSuccess(put(target.key(), after.encode(), lease));
     }
@@ -228,7 +228,7 @@ final class Change {
     }
 
     /** Checks only that the key exists, because a directory cannot become a file without being deleted. */
-    private static Compare stillExists(Node directory) {
+    private static Compare stillExists(V2Node directory) {
         return Compare.newBuilder()
                 .setKey(directory.path().key())
                 .setTarget(Compare.CompareTarget.CREATE)

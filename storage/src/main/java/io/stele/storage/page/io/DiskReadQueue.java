@@ -18,7 +18,7 @@ import org.agrona.collections.IntHashSet;
  * <p>The log's reads go first, and some threads are kept free for them. A disk serves its reads in its own order, so
  * while the log reads, only a few others are started. Those take turns: see {@link ReadOrder}.
  */
-public final class ReadQueue {
+public final class DiskReadQueue {
     /** The threads that only the log may use, and equally those that it must leave to the others. */
     static final int RESERVED_THREADS = 4;
 
@@ -54,7 +54,7 @@ public final class ReadQueue {
     /** Whether the last {@link #collect} ended a read of the log. Its entry may need another one in this duty cycle. */
     private boolean hasLogJustRead;
 
-    ReadQueue(PageFile file) {
+    DiskReadQueue(PageFile file) {
         this.file = file;
         blockBytes = file.meta().blockBytes;
     }

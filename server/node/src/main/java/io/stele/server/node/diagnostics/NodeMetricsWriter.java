@@ -21,7 +21,7 @@ import java.util.function.LongUnaryOperator;
 import org.HdrHistogram.Histogram;
 
 /** The node's metrics, under etcd's names where etcd has the same measure. See {@code docs/metrics.md}. */
-final class MetricsPage {
+final class NodeMetricsWriter {
     private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
 
     private final NodeConfig config;
@@ -35,7 +35,7 @@ final class MetricsPage {
     private final WatchHub watches;
     private final MetricsWriter page = new MetricsWriter();
 
-    MetricsPage(
+    NodeMetricsWriter(
             NodeConfig config,
             ReplicatedLog log,
             StateView state,

@@ -8,8 +8,8 @@ import java.net.InetAddress;
  * An accepted socket's entry in its listener's {@link ConnectionLimit}. Until its client has authenticated, the
  * connection is among the first to be closed when connections or memory run out. Thread-safe.
  */
-public final class ConnectionSlot {
-    private static final AttributeKey<ConnectionSlot> KEY = AttributeKey.valueOf(ConnectionSlot.class, "slot");
+public final class AcceptedSocket {
+    private static final AttributeKey<AcceptedSocket> KEY = AttributeKey.valueOf(AcceptedSocket.class, "slot");
 
     final ConnectionLimit.Share share;
     final Channel channel;
@@ -22,7 +22,7 @@ public final class ConnectionSlot {
 
     volatile boolean isUnauthenticated;
 
-    ConnectionSlot(ConnectionLimit.Share share, Channel channel) {
+    AcceptedSocket(ConnectionLimit.Share share, Channel channel) {
         this.share = share;
         this.channel = channel;
         host = AddressCounts.key(channel.remoteAddress());
@@ -35,11 +35,11 @@ public final class ConnectionSlot {
      * authentication is disabled, and always true on a metrics port.
      */
     public static boolean isUnauthenticated(Channel channel) {
-        ConnectionSlot slot = of(channel);
+        AcceptedSocket slot = of(channel);
         return slot != null && slot.isUnauthenticated;
     }
 
-    static ConnectionSlot of(Channel channel) {
+    static AcceptedSocket of(Channel channel) {
         return channel.attr(KEY).get();
     }
 }

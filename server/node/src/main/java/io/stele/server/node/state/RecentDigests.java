@@ -10,7 +10,7 @@ import java.util.Arrays;
  *   slot of an entry: logIndex modulo count     | logIndex | low | high |
  * </pre>
  */
-public final class DigestHistory {
+public final class RecentDigests {
     /** More entries than are applied during one round trip of the corruption check. */
     static final int ENTRY_COUNT = 4096;
 
@@ -20,7 +20,7 @@ public final class DigestHistory {
     private final long[] slots = new long[SLOT_LENGTH * ENTRY_COUNT];
     private int found;
 
-    DigestHistory() {
+    RecentDigests() {
         clear();
     }
 

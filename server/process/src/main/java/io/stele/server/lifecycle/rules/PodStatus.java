@@ -14,7 +14,7 @@ import java.util.List;
  * @param volume what the pod reports while it waits; null if it did not answer, or was not asked
  * @param isInviting whether the member began its cluster, and may still add pods to it
  */
-public record Sighting(
+public record PodStatus(
         String name,
         State state,
         long clusterId,
@@ -38,11 +38,11 @@ public record Sighting(
         QUORUM
     }
 
-    public Sighting {
+    public PodStatus {
         members = List.copyOf(members);
     }
 
-    public Sighting(
+    public PodStatus(
             String name,
             State state,
             long clusterId,
@@ -54,18 +54,18 @@ public record Sighting(
     }
 
     /** A pod that refused the connection, with its report if it gave one. */
-    public static Sighting waiting(String name, VolumeReport volume) {
-        return new Sighting(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false);
+    public static PodStatus waiting(String name, VolumeReport volume) {
+        return new PodStatus(name, State.NO_MEMBER, 0, 0, null, List.of(), "", volume, false);
     }
 
     /** A pod in which no member answered. */
-    public static Sighting without(String name, State state, String failure) {
-        return new Sighting(name, state, 0, 0, null, List.of(), failure);
+    public static PodStatus without(String name, State state, String failure) {
+        return new PodStatus(name, state, 0, 0, null, List.of(), failure);
     }
 
     /** This pod, whose member is stopped, with what its own disk shows. */
-    public Sighting withStored(long storedClusterId, Survivor stored) {
-        return new Sighting(name, state, storedClusterId, 0, stored, members, failure, volume, false);
+    public PodStatus withStored(long storedClusterId, Survivor stored) {
+        return new PodStatus(name, state, storedClusterId, 0, stored, members, failure, volume, false);
     }
 
     public boolean hasMember() {

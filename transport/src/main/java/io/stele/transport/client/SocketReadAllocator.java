@@ -13,7 +13,7 @@ import io.stele.transport.socket.ReusedBuffer;
  * Gives the long reads of a thread's connections one {@link ReusedBuffer}, of at most Netty's 64 KiB. With a heap as
  * small as a member's, Netty would allocate, zero and free a buffer for each of them.
  */
-final class ReadBuffers implements RecvByteBufAllocator {
+final class SocketReadAllocator implements RecvByteBufAllocator {
     private static final int POOLED_CAPACITY_MAX = 16 * 1024;
 
     /** As Netty's own allocator has it for sockets. */

@@ -22,7 +22,7 @@ import java.nio.ByteBuffer;
  * @param lease the lease that expires it, or 0
  * @param revision the mod revision of its key
  */
-record Node(
+record V2Node(
         KeyPath path,
         Action action,
         boolean isDirectory,
@@ -39,23 +39,23 @@ record Node(
     private static final int HEADER_LENGTH = 19;
 
     /** A node that is about to be written. {@code created} is 0 if this write creates it. */
-    static Node of(KeyPath path, Action action, boolean isDirectory, long created, ByteString value) {
-        return new Node(path, action, isDirectory, false, created, 0, 0, value, 0, 0);
+    static V2Node of(KeyPath path, Action action, boolean isDirectory, long created, ByteString value) {
+        return new V2Node(path, action, isDirectory, false, created, 0, 0, value, 0, 0);
     }
 
     /** A copy with an expiry. */
-    Node expiring(long atMs, long byLease, boolean isRefresh) {
-        return new Node(path, action, isDirectory, isRefresh, createdIndex, 0, atMs, value, byLease, 0);
+    V2Node expiring(long atMs, long byLease, boolean isRefresh) {
+        return new V2Node(path, action, isDirectory, isRefresh, createdIndex, 0, atMs, value, byLease, 0);
     }
 
     /** A copy as it reads after being written at this revision. */
-    Node written(long atRevision) {
+    V2Node written(long atRevision) {
         long created = createdIndex == 0 ? atRevision : createdIndex;
-        return new Node(
+        return new V2Node(
                 path, action, isDirectory, isRefreshed, created, atRevision, expiresMs, value, lease, atRevision);
     }
 
-    static Node decode(KeyValue pair) {
+    static V2Node decode(KeyValue pair) {
         ByteString bytes = pair.getValue();
         if (bytes.size() < HEADER_LENGTH || bytes.byteAt(0) != FORMAT) {
             throw new IllegalArgumentException("a key under the v2 prefix does not hold a v2 node");
@@ -65,7 +65,7 @@ record Node(
         long created = header.getLong(3);
         long createdIndex = created == 0 ? pair.getModRevision() : created;
         boolean isDirectory = (flags & DIRECTORY) != 0;
-        return new Node(
+        return new V2Node(
                 KeyPath.ofNode(pair.getKey()),
                 Action.of(bytes.byteAt(1)),
                 isDirectory,
