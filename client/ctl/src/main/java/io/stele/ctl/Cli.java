@@ -2,8 +2,8 @@ package io.stele.ctl;
 
 import io.stele.ctl.command.CliContext;
 import io.stele.ctl.command.CommandLine;
+import io.stele.ctl.command.CommandRunner;
 import io.stele.ctl.command.Connection;
-import io.stele.ctl.command.Session;
 import io.stele.ctl.platform.RawArguments;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Console;
@@ -39,12 +39,12 @@ public final class Cli {
                 return 0;
             }
             CommandLine line = CommandLine.parse(CommandTable.ROOT, words);
-            try (Session session =
-                    new Session(context, Environment.values(context.environment(), line, context.console()))) {
-                return session.run(line);
+            try (CommandRunner runner =
+                    new CommandRunner(context, Environment.values(context.environment(), line, context.console()))) {
+                return runner.run(line);
             }
         } catch (CliException e) {
-            return Session.report(context.console(), e);
+            return CommandRunner.report(context.console(), e);
         }
     }
 }

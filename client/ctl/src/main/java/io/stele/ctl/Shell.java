@@ -2,8 +2,8 @@ package io.stele.ctl;
 
 import io.stele.ctl.command.Command;
 import io.stele.ctl.command.CommandLine;
+import io.stele.ctl.command.CommandRunner;
 import io.stele.ctl.command.Invocation;
-import io.stele.ctl.command.Session;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Words;
 import java.util.List;
@@ -19,27 +19,27 @@ final class Shell {
     private Shell() {}
 
     static int run(Invocation invocation) {
-        Session session = invocation.session();
-        if (session.inShell()) {
+        CommandRunner runner = invocation.runner();
+        if (runner.inShell()) {
             throw new CliException(CliException.ERROR, "already in a shell");
         }
         invocation.requireArguments(0, "shell takes no arguments; it reads commands from standard input");
         if (Boolean.getBoolean(TERMINAL_PROPERTY)) {
             try (TerminalLines terminal = new TerminalLines(invocation)) {
-                session.enterShell(terminal);
-                loop(session);
+                runner.enterShell(terminal);
+                loop(runner);
             }
             return 0;
         }
-        session.enterShell(prompt -> session.console().readLine());
-        return loop(session) ? 0 : CliException.ERROR;
+        runner.enterShell(prompt -> runner.console().readLine());
+        return loop(runner) ? 0 : CliException.ERROR;
     }
 
     /** True if all commands succeeded. */
-    private static boolean loop(Session session) {
+    private static boolean loop(CommandRunner runner) {
         boolean succeeded = true;
         while (true) {
-            String line = session.lines().next(PROMPT);
+            String line = runner.lines().next(PROMPT);
             if (line == null) {
                 return succeeded;
             }
@@ -50,7 +50,7 @@ final class Shell {
             if (command.equals("exit") || command.equals("quit")) {
                 return succeeded;
             }
-            int exitCode = run(session, command);
+            int exitCode = run(runner, command);
             if (exitCode == CliException.BROKEN_PIPE) {
                 throw new CliException(exitCode, "");
             }
@@ -58,19 +58,19 @@ final class Shell {
         }
     }
 
-    private static int run(Session session, String line) {
+    private static int run(CommandRunner runner, String line) {
         CommandLine command;
         try {
             command = CommandLine.parse(CommandTable.ROOT, Words.split(line));
         } catch (CliException e) {
-            int exitCode = Session.report(session.console(), e);
+            int exitCode = CommandRunner.report(runner.console(), e);
             if (!Boolean.getBoolean(TERMINAL_PROPERTY) && meansTransaction(line)) {
                 throw new CliException(
                         CliException.ERROR, "exiting the shell: the following lines may belong to the invalid txn");
             }
             return exitCode;
         }
-        return session.run(command);
+        return runner.run(command);
     }
 
     /** Whether an invalid line was meant as a txn. In a pipe its branches follow, and must not run as commands. */

@@ -55,7 +55,7 @@ final class TerminalLines implements LineSource, AutoCloseable {
                 .completer((lineReader, line, candidates) -> complete(line, candidates))
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                 .option(LineReader.Option.HISTORY_IGNORE_SPACE, true);
-        Path history = historyFile(invocation.session().context().environment());
+        Path history = historyFile(invocation.runner().context().environment());
         if (history != null) {
             builder.variable(LineReader.HISTORY_FILE, history);
         }

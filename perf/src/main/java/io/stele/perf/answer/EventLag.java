@@ -2,12 +2,12 @@ package io.stele.perf.answer;
 
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.Completion;
-import io.stele.perf.load.ForwardingSession;
+import io.stele.perf.load.ForwardingClient;
 import io.stele.perf.load.Histograms;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadClient;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Session;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.perf.workload.Workload;
@@ -30,10 +30,10 @@ final class EventLag implements AutoCloseable {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Workload.Watchers watchers;
-    private final KeySpace keys;
+    private final LoadKeys keys;
     private final Clock clock;
     private final List<Target> targets = new ArrayList<>();
-    private final List<Session> sessions = new ArrayList<>();
+    private final List<LoadClient> loadClients = new ArrayList<>();
     private final Map<ByteBuffer, Integer> watchersByKey = new HashMap<>();
     private volatile Period period;
     private volatile String lastLoss = "";
@@ -41,7 +41,7 @@ final class EventLag implements AutoCloseable {
     /** The events of the values that were sent since a time. */
     private record Period(long beginNs, Recorder lags, LongAdder missing) {}
 
-    EventLag(Workload.Watchers watchers, KeySpace keys, Clock clock) {
+    EventLag(Workload.Watchers watchers, LoadKeys keys, Clock clock) {
         this.watchers = watchers;
         this.keys = keys;
         this.clock = clock;
@@ -54,7 +54,7 @@ final class EventLag implements AutoCloseable {
         for (int i = 0; i < created.length; i++) {
             if (i < watchers.connections()) {
                 targets.add(clients.apply(i));
-                sessions.add(targets.get(i).connect());
+                loadClients.add(targets.get(i).connect());
             }
             byte[] from = keys.from();
             byte[] to = keys.to();
@@ -64,7 +64,8 @@ final class EventLag implements AutoCloseable {
                 keys.number(from, i % keys.keyCount());
                 watchersByKey.merge(ByteBuffer.wrap(from), 1, Integer::sum);
             }
-            created[i] = sessions.get(i % watchers.connections())
+            created[i] = loadClients
+                    .get(i % watchers.connections())
                     .watch(from, to, this::onEvent, reason -> lastLoss = ": " + reason);
         }
         Store.await(CompletableFuture.allOf(created).orTimeout(CREATED_SECONDS_MAX, TimeUnit.SECONDS));
@@ -100,25 +101,25 @@ final class EventLag implements AutoCloseable {
         return result.withBeside(Workload.WATCH_LANE, lags, Map.of("a watch event did not arrive" + lastLoss, missing));
     }
 
-    /** Returns a session that writes the time into each value, if there are watchers to read it. */
-    Session stamping(Session session) {
+    /** Returns a client that writes the time into each value, if there are watchers to read it. */
+    LoadClient stamping(LoadClient loadClient) {
         if (watchers.count() == 0) {
-            return session;
+            return loadClient;
         }
-        return new ForwardingSession() {
+        return new ForwardingClient() {
             @Override
-            public Session next() {
-                return session;
+            public LoadClient next() {
+                return loadClient;
             }
 
             @Override
             public void put(byte[] key, byte[] values, int offset, int length, Completion completion) {
-                session.put(key, stamped(values, offset, length), 0, length, expecting(key, length, completion));
+                loadClient.put(key, stamped(values, offset, length), 0, length, expecting(key, length, completion));
             }
 
             @Override
             public void txn(byte[] key, byte[] values, int offset, int length, Completion completion) {
-                session.txn(key, stamped(values, offset, length), 0, length, expecting(key, length, completion));
+                loadClient.txn(key, stamped(values, offset, length), 0, length, expecting(key, length, completion));
             }
         };
     }
@@ -142,7 +143,7 @@ final class EventLag implements AutoCloseable {
 
     @Override
     public void close() {
-        sessions.forEach(Session::close);
+        loadClients.forEach(LoadClient::close);
         targets.forEach(Target::close);
     }
 }

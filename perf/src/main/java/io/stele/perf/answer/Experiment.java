@@ -1,19 +1,19 @@
 package io.stele.perf.answer;
 
 import io.stele.perf.guard.Claim;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.load.ClientWarmUp;
 import io.stele.perf.load.Clock;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
-import io.stele.perf.load.MetricsPage;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.load.Target;
-import io.stele.perf.load.WarmUp;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Stage;
 import io.stele.perf.report.Summary;
@@ -49,7 +49,7 @@ public final class Experiment implements AutoCloseable {
     private final Workload workload;
     private final Placement placement;
     private final Clock clock;
-    private final Progress progress;
+    private final ProgressDisplay progress;
 
     /** Closed in the reverse order, so the load has stopped when its keys are removed. */
     private final Deque<Runnable> closings = new ArrayDeque<>();
@@ -57,16 +57,16 @@ public final class Experiment implements AutoCloseable {
     private Target target;
     private String server;
     private List<String> members;
-    private Territory territory;
+    private Reservation reservation;
     private String prefix;
-    private KeySpace keys;
+    private LoadKeys keys;
     private LoadRunner runner;
     private EventLag events;
-    private LeaseKeeper leases;
+    private WorkloadLeases leases;
     private long seed;
 
     /** Does nothing until {@link #prepare}. */
-    public Experiment(Site site, Workload workload, Placement placement, Clock clock, Progress progress) {
+    public Experiment(Site site, Workload workload, Placement placement, Clock clock, ProgressDisplay progress) {
         this.site = site;
         this.workload = workload;
         this.placement = placement;
@@ -93,7 +93,7 @@ public final class Experiment implements AutoCloseable {
         events.start(number -> site.openAnother(target.protocol(), number));
         if (workload.leases().count() > 0) {
             progress.begin("granting leases");
-            leases = new LeaseKeeper(workload.leases(), target, territory, clock);
+            leases = new WorkloadLeases(workload.leases(), target, reservation, clock);
             closings.push(leases::close);
             leases.grantAll();
         }
@@ -122,8 +122,8 @@ public final class Experiment implements AutoCloseable {
         if (!loads() && !workload.mix().writes() && workload.leases().count() == 0) {
             return Permit.UNLIMITED;
         }
-        KeySpace wanted = workload.data().under(prefix, seed);
-        String shape = KeySpace.shape(wanted.keyLength() - prefix.length()) + "|" + LeaseKeeper.SHAPE;
+        LoadKeys wanted = workload.data().under(prefix, seed);
+        String shape = LoadKeys.shape(wanted.keyLength() - prefix.length()) + "|" + WorkloadLeases.SHAPE;
         Claim claim = new Claim(
                 prefix,
                 placement.mayMove,
@@ -132,14 +132,14 @@ public final class Experiment implements AutoCloseable {
                 placement.runs == 0 ? 0 : estimate(wanted),
                 wanted.keyCount(),
                 wanted.keyLength());
-        territory = Territory.claim(target, claim, clock, progress::note);
-        closings.push(territory::close);
-        prefix = territory.prefix();
-        return territory;
+        reservation = Reservation.claim(target, claim, clock, progress::note);
+        closings.push(reservation::close);
+        prefix = reservation.prefix();
+        return reservation;
     }
 
     /** What a closed loop writes in a given time is not known. The guard stops it when its space is used up. */
-    private double estimate(KeySpace wanted) {
+    private double estimate(LoadKeys wanted) {
         Phase phase = workload.phase(wanted, workload.pace().rate(), seed);
         Duration warmUp = workload.pace().warmUp();
         double operations =
@@ -160,7 +160,7 @@ public final class Experiment implements AutoCloseable {
     private static Phase warmUpOf(Phase measured, Duration length) {
         return measured.ending(
                 measured.mix().writes() ? measured.total() : 0,
-                (length == null ? WarmUp.LENGTH_MAX : length).toNanos());
+                (length == null ? ClientWarmUp.LENGTH_MAX : length).toNanos());
     }
 
     private void load() throws InterruptedException {
@@ -183,7 +183,7 @@ public final class Experiment implements AutoCloseable {
         progress.begin("warming up");
         Phase phase = warmUpOf(workload.phase(keys, workload.pace().rate(), ~seed), length);
         if (length == null) {
-            new WarmUp(runner, progress).run(phase);
+            new ClientWarmUp(runner, progress).run(phase);
         } else {
             runner.run(phase, progress);
         }
@@ -238,7 +238,7 @@ public final class Experiment implements AutoCloseable {
 
     /** Returns what gives the members' stage times from now until it is called. */
     public Supplier<List<Stage>> watchStages() {
-        Map<String, MetricsPage> before = target.metrics();
+        Map<String, ScrapedMetrics> before = target.metrics();
         return () -> Stage.between(before, target.metrics());
     }
 
@@ -263,8 +263,8 @@ public final class Experiment implements AutoCloseable {
 
     /** Leaves the keys in the store. */
     public void keep() {
-        if (territory != null) {
-            territory.keep();
+        if (reservation != null) {
+            reservation.keep();
         }
     }
 

@@ -125,7 +125,7 @@ public final class Merge {
                 subject,
                 first.machine(),
                 sum,
-                Judge.of(
+                VerdictRule.of(
                         sum,
                         thresholds.stream()
                                 .map(text -> Threshold.parse(text, lanes))

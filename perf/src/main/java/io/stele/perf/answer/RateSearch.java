@@ -100,7 +100,7 @@ public final class RateSearch {
                 all.getValueAtPercentile(50),
                 all.getValueAtPercentile(99),
                 all.getMaxValue(),
-                Judge.of(result, thresholds));
+                VerdictRule.of(result, thresholds));
         steps.add(step);
         listener.accept(step);
         return step.verdict();

@@ -3,7 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.dev.crash.LeaderKills;
 import io.stele.perf.guard.Claim;
 import io.stele.perf.guard.Interruption;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
@@ -21,7 +21,7 @@ abstract class CheckCommand extends GuardedCommand {
         Findings run(
                 AccessOptions.Connection cluster,
                 Target opened,
-                Territory territory,
+                Reservation reservation,
                 LeaderKills own,
                 Supervisor supervisor)
                 throws IOException, InterruptedException;
@@ -76,14 +76,14 @@ abstract class CheckCommand extends GuardedCommand {
                             own == null ? endpoints : own.endpoints(),
                             access == null ? Access.PLAINTEXT : access.toAccess());
             try (Target opened = console().open(target, cluster);
-                    Territory territory = claim(opened, claim)) {
+                    Reservation reservation = claim(opened, claim)) {
                 String server = opened.describe();
                 print(server);
-                Supervisor supervisor = supervisor(territory);
+                Supervisor supervisor = supervisor(reservation);
                 // The command's own servers need no clean-up, so a signal waits only for the findings.
                 Interruption interruption = startsServers() && isSupervised() ? new Interruption() : null;
                 try (interruption) {
-                    Findings findings = check.run(cluster, opened, territory, own, supervisor);
+                    Findings findings = check.run(cluster, opened, reservation, own, supervisor);
                     findings.add(supervisor);
                     findings.option("server", server);
                     return conclude(findings, own);

@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.guard.Sweep;
+import io.stele.perf.guard.Cleanup;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
 import java.util.List;
@@ -39,7 +39,7 @@ final class CleanCommand extends GuardedCommand {
     int run() {
         requirePrefix("the prefix", prefix);
         try (Target target = console().open(Targets.AUTO, access.connection())) {
-            List<String> cleaned = Sweep.clean(target.store(), prefix);
+            List<String> cleaned = Cleanup.clean(target.store(), prefix);
             print(
                     cleaned.isEmpty()
                             ? "no run has left anything under " + prefix

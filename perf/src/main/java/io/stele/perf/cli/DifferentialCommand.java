@@ -3,7 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.dev.differential.DifferentialPlan;
 import io.stele.perf.dev.differential.DifferentialResult;
 import io.stele.perf.dev.differential.DifferentialRun;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.option.Subcommand;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.TextTable;
@@ -44,7 +44,7 @@ final class DifferentialCommand extends Subcommand {
     private boolean auth;
 
     @Option(
-            names = Territory.WHOLE_STORE_FLAG,
+            names = Reservation.WHOLE_STORE_FLAG,
             description = "Let --auth enable authentication on the servers at the endpoints. It stays enabled.")
     private boolean changesAny;
 
@@ -70,7 +70,8 @@ final class DifferentialCommand extends Subcommand {
         require((endpoint == null) == (peer == null), "--endpoints and --peer-endpoints go together");
         require(
                 endpoint == null || !auth || changesAny,
-                "--auth would enable authentication on both servers, which " + Territory.WHOLE_STORE_FLAG + " allows");
+                "--auth would enable authentication on both servers, which " + Reservation.WHOLE_STORE_FLAG
+                        + " allows");
         DifferentialPlan plan = new DifferentialPlan(requests, seed, userPercent, auth);
         IntConsumer progress = done -> print("requests " + Figures.count(done) + " of " + Figures.count(requests));
         DifferentialResult result = endpoint == null

@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.load.DiskProbe;
+import io.stele.perf.load.DiskBaseline;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.report.Latency;
 import io.stele.perf.report.TextTable;
@@ -33,7 +33,7 @@ final class DiskCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws Exception {
-        Latency latency = Latency.of(DiskProbe.measure(directory.toAbsolutePath(), size, duration.toNanos()));
+        Latency latency = Latency.of(DiskBaseline.measure(directory.toAbsolutePath(), size, duration.toNanos()));
         print("disk " + directory.toAbsolutePath() + ": write + fdatasync of " + size + " B, " + latency.count()
                 + " times");
         out().print(TextTable.format(ResultText.heading(), List.of(ResultText.row("latency", latency))));

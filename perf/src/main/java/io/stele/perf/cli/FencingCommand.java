@@ -62,8 +62,8 @@ final class FencingCommand extends CheckCommand {
         Consumer<Integer> progress = done -> print("runs " + Figures.count(done) + " of " + Figures.count(runs));
         Claim claim =
                 Claim.under("stele-bench-fencing/", "(lock|guarded|unguarded)/.*", 0, (double) runs * BYTES_PER_RUN);
-        Check check = (cluster, opened, territory, own, supervisor) ->
-                report(plan, FencingRun.run(plan, territory.prefix(), cluster.endpoints(), progress));
+        Check check = (cluster, opened, reservation, own, supervisor) ->
+                report(plan, FencingRun.run(plan, reservation.prefix(), cluster.endpoints(), progress));
         return passes(null, claim, check) && isShown ? 0 : 1;
     }
 

@@ -2,7 +2,7 @@ package io.stele.perf.cli;
 
 import io.stele.perf.guard.Claim;
 import io.stele.perf.guard.Interruption;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.SystemClock;
 import io.stele.perf.load.Target;
@@ -40,12 +40,12 @@ abstract class GuardedCommand extends ConsoleCommand {
         }
     }
 
-    final Territory claim(Target target, Claim claim) {
-        return Territory.claim(target, claim, new SystemClock(), console().err()::println);
+    final Reservation claim(Target target, Claim claim) {
+        return Reservation.claim(target, claim, new SystemClock(), console().err()::println);
     }
 
-    final Supervisor supervisor(Territory territory) {
-        return new Supervisor(new SystemClock(), territory, startsServers());
+    final Supervisor supervisor(Reservation reservation) {
+        return new Supervisor(new SystemClock(), reservation, startsServers());
     }
 
     final void requirePrefix(String flag, String prefix) {

@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.guard.Claim;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.ObjectPlan;
@@ -95,7 +95,7 @@ final class KubernetesCommand extends GuardedCommand {
     private String prefix = "/registry/";
 
     @Option(
-            names = Territory.WHOLE_STORE_FLAG,
+            names = Reservation.WHOLE_STORE_FLAG,
             description = "Compact as the API server does, which discards the history of every key in the store.")
     private boolean compacts;
 
@@ -139,7 +139,7 @@ final class KubernetesCommand extends GuardedCommand {
             List<KubernetesResult> results = replay(plans, servers, login, memories);
             print(servers, results);
             if (!compacts) {
-                print("The run did not compact. " + Territory.WHOLE_STORE_FLAG + " allows that on a test cluster.");
+                print("The run did not compact. " + Reservation.WHOLE_STORE_FLAG + " allows that on a test cluster.");
             }
             printValidity(plans);
             return !isStopped(plans) && results.get(0).differences().isEmpty() ? 0 : 1;
@@ -151,10 +151,18 @@ final class KubernetesCommand extends GuardedCommand {
         return resource;
     }
 
-    private Replay plan(Territory territory, int count) {
+    private Replay plan(Reservation reservation, int count) {
         ObjectPlan plan = new ObjectPlan(
-                territory.prefix(), count, valueSize, watchers, inFlight, limit, lists, territory.lease(0), compacts);
-        return new Replay(plan, supervisor(territory));
+                reservation.prefix(),
+                count,
+                valueSize,
+                watchers,
+                inFlight,
+                limit,
+                lists,
+                reservation.lease(0),
+                compacts);
+        return new Replay(plan, supervisor(reservation));
     }
 
     private static boolean isStopped(List<Replay> plans) {

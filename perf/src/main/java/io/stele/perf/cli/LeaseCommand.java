@@ -72,10 +72,10 @@ final class LeaseCommand extends CheckCommand {
         int electionMs = electionTimeoutMs > 0 ? electionTimeoutMs : target.equals("etcd") ? 1000 : 250;
         Claim claim = Claim.under("lease/", "\\d{10}", leases, (double) leases * Permit.storedBytes(KEY_LENGTH, 0))
                 .withKeys(leases, KEY_LENGTH);
-        Check check = (cluster, opened, territory, own, supervisor) -> {
+        Check check = (cluster, opened, reservation, own, supervisor) -> {
             LeasePlan plan = new LeasePlan(
-                    territory.prefix(),
-                    territory.lease(0),
+                    reservation.prefix(),
+                    reservation.lease(0),
                     leases,
                     ttl,
                     connections,

@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.guard.Claim;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
@@ -74,11 +74,11 @@ final class ListsCommand extends GuardedCommand {
         Claim claim = Claim.under("lists/", "(listed|beside)/\\d+", 0, bytes)
                 .withKeys((long) keys + ListsRun.PUT_KEYS, KEY_LENGTH);
         try (Target target = console().open("etcd", cluster);
-                Territory territory = claim(target, claim);
+                Reservation reservation = claim(target, claim);
                 ServerMemory memory = ServerMemory.of(pid, endpoint)) {
             print(target.describe());
-            ListsPlan plan = new ListsPlan(territory.prefix(), keys, valueSize, lists, stream, puts, ALONE_MS);
-            Supervisor supervisor = supervisor(territory);
+            ListsPlan plan = new ListsPlan(reservation.prefix(), keys, valueSize, lists, stream, puts, ALONE_MS);
+            Supervisor supervisor = supervisor(reservation);
             Findings findings = report(ListsRun.run(plan, endpoint, cluster.access(), memory, supervisor));
             findings.add(supervisor);
             findings.print(out());

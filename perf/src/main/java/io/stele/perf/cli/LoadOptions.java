@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.answer.Experiment;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.option.LengthConverter;
 import io.stele.perf.workload.Threshold;
@@ -163,7 +163,7 @@ final class LoadOptions {
         require(
                 !keyPrefix.isEmpty() && keyPrefix.chars().allMatch(c -> c > ' ' && c < 127),
                 "--key-prefix must be printable ASCII without spaces");
-        int needed = KeySpace.lengthNeeded(keyPrefix, keySpace);
+        int needed = LoadKeys.lengthNeeded(keyPrefix, keySpace);
         require(
                 keySize >= needed,
                 "--key-size " + keySize + " is too small: '" + keyPrefix + "' and the number of a key need " + needed);

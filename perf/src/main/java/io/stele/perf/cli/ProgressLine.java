@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.answer.Progress;
+import io.stele.perf.answer.ProgressDisplay;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.Sample;
 import io.stele.perf.report.Figures;
@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /** A terminal line that is rewritten every second. Silent without a terminal. */
-final class ProgressLine implements Progress {
+final class ProgressLine implements ProgressDisplay {
     private static final String ERASE_LINE = "\r\u001B[K";
 
     private final PrintWriter out;

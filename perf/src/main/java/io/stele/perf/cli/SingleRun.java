@@ -1,8 +1,8 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.answer.Experiment;
-import io.stele.perf.answer.Judge;
-import io.stele.perf.load.DiskProbe;
+import io.stele.perf.answer.VerdictRule;
+import io.stele.perf.load.DiskBaseline;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.option.InstantConverter;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 
 /** One measurement of a prepared experiment, with its options and its report. */
 final class SingleRun {
-    private static final long DISK_PROBE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long DISK_BASELINE_NS = TimeUnit.SECONDS.toNanos(2);
 
     @Option(
             names = "--threshold",
@@ -74,12 +74,12 @@ final class SingleRun {
         List<Stage> stages = watched.get();
         Histogram disk = diskDir == null || result.isStopped()
                 ? null
-                : DiskProbe.measure(diskDir, workload.data().valueSize(), DISK_PROBE_NS);
+                : DiskBaseline.measure(diskDir, workload.data().valueSize(), DISK_BASELINE_NS);
         Summary summary = Summary.of(
                 subject,
                 Machine.describe(diskDir == null ? Path.of("") : diskDir),
                 result,
-                Judge.of(result, workload.thresholds()),
+                VerdictRule.of(result, workload.thresholds()),
                 stages,
                 disk);
         if (report != null) {

@@ -2,8 +2,8 @@ package io.stele.perf.cli;
 
 import io.stele.perf.dev.space.SpaceRun;
 import io.stele.perf.guard.Claim;
-import io.stele.perf.guard.Territory;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.guard.Reservation;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.SystemClock;
@@ -103,7 +103,7 @@ final class SpaceCommand extends GuardedCommand {
     private String progress = "auto";
 
     @Option(
-            names = Territory.WHOLE_STORE_FLAG,
+            names = Reservation.WHOLE_STORE_FLAG,
             description = "Run on a store that has been used, and discard the history of all its keys.")
     private boolean compactsAny;
 
@@ -114,7 +114,7 @@ final class SpaceCommand extends GuardedCommand {
     int run() throws IOException, InterruptedException {
         check();
         int connections = Math.min(CONNECTIONS_MAX, inFlight);
-        KeySpace keys = new KeySpace(PREFIX, 32, keyCount, valueSize, 1);
+        LoadKeys keys = new LoadKeys(PREFIX, 32, keyCount, valueSize, 1);
         var plan = new SpaceRun.Plan(dataDir, overwrites, inFlight, rate, ratio, within.toSeconds(), 1);
         ProgressLine live = console().progress(progress);
         live.begin("space " + target);
@@ -122,14 +122,14 @@ final class SpaceCommand extends GuardedCommand {
             print("space " + opened.describe() + ": " + Figures.count(keyCount) + " keys of " + keys.keyLength()
                     + " B, values of " + valueSize + " B");
             if (!compactsAny) {
-                Territory.requireNew(
+                Reservation.requireNew(
                         opened,
-                        "this command compacts the whole store, which " + Territory.WHOLE_STORE_FLAG + " allows");
+                        "this command compacts the whole store, which " + Reservation.WHOLE_STORE_FLAG + " allows");
             }
             double bytes = (overwrites > 0 ? 2.0 : 1.0) * keyCount * Permit.storedBytes(keys.keyLength(), valueSize);
-            Claim claim = new Claim(PREFIX, false, KeySpace.shape(keys.keyLength() - PREFIX.length()), 0, bytes);
-            try (Territory territory = claim(opened, claim);
-                    LoadRunner runner = new LoadRunner(opened::connect, connections, new SystemClock(), territory)) {
+            Claim claim = new Claim(PREFIX, false, LoadKeys.shape(keys.keyLength() - PREFIX.length()), 0, bytes);
+            try (Reservation reservation = claim(opened, claim);
+                    LoadRunner runner = new LoadRunner(opened::connect, connections, new SystemClock(), reservation)) {
                 return verdict(new SpaceRun(opened, runner, keys, plan, live, this::print).run());
             }
         } finally {

@@ -1,9 +1,9 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.guard.Claim;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
-import io.stele.perf.load.Session;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.option.LengthConverter;
@@ -115,17 +115,17 @@ final class WatchCommand extends CheckCommand {
                 (double) behind + (double) rate * (double) duration.plus(warmUp).toSeconds();
         Claim claim = Claim.under("watch/", "\\d{10,}", 0, puts * Permit.storedBytes(KEY_LENGTH, valueSize))
                 .withKeys(keys, KEY_LENGTH);
-        Check check = (cluster, opened, territory, own, supervisor) -> report(
+        Check check = (cluster, opened, reservation, own, supervisor) -> report(
                 own == null
-                        ? runOnOthers(plan(territory), cluster, opened, supervisor)
-                        : WatchRun.run(plan(territory), target, cluster.access(), own, own::put, supervisor),
+                        ? runOnOthers(plan(reservation), cluster, opened, supervisor)
+                        : WatchRun.run(plan(reservation), target, cluster.access(), own, own::put, supervisor),
                 supervisor.isStopped());
         return passes(access, claim, check) ? 0 : 1;
     }
 
-    private WatchPlan plan(Territory territory) {
+    private WatchPlan plan(Reservation reservation) {
         return new WatchPlan(
-                territory.prefix(),
+                reservation.prefix(),
                 watchers,
                 keyWatchers,
                 connections,
@@ -147,8 +147,8 @@ final class WatchCommand extends CheckCommand {
         List<ServerMemory> memories = cluster.endpoints().stream()
                 .map(each -> ServerMemory.of(0, each))
                 .toList();
-        try (Session session = opened.connect()) {
-            Putter puts = (key, value, completion) -> session.put(key, value, 0, value.length, completion);
+        try (LoadClient loadClient = opened.connect()) {
+            Putter puts = (key, value, completion) -> loadClient.put(key, value, 0, value.length, completion);
             return WatchRun.run(
                     plan, target, cluster.access(), WatchedServers.at(cluster.endpoints(), memories), puts, supervisor);
         } finally {

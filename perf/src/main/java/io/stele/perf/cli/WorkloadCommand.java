@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.answer.Experiment;
-import io.stele.perf.answer.Judge;
+import io.stele.perf.answer.VerdictRule;
 import io.stele.perf.guard.Claim;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.report.Machine;
@@ -76,7 +76,7 @@ abstract class WorkloadCommand extends GuardedCommand {
                 experiment.subject(result.offered()),
                 Machine.describe(Path.of("")),
                 result,
-                Judge.of(result, experiment.workload().thresholds()),
+                VerdictRule.of(result, experiment.workload().thresholds()),
                 stages,
                 null);
     }

@@ -32,8 +32,8 @@ public final class DiskWatch implements AutoCloseable {
 
     /** Starts on a file in the directory, which {@link #close()} deletes. */
     public static DiskWatch begin(Path directory) throws IOException {
-        Path file = Files.createTempFile(directory, "stele-bench-", ".probe");
-        DiskWatch watch = new DiskWatch(file, DiskProbe.filled(file, LENGTH));
+        Path file = Files.createTempFile(directory, "stele-bench-", ".tmp");
+        DiskWatch watch = new DiskWatch(file, DiskBaseline.filled(file, LENGTH));
         watch.thread.setDaemon(true);
         watch.thread.start();
         return watch;

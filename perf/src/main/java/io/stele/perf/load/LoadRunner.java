@@ -11,7 +11,7 @@ public final class LoadRunner implements AutoCloseable {
     private static final long CONNECT_MAX_MS = 5_000;
     private static final long ANSWER_MAX_MS = 30_000;
 
-    private final List<Session> sessions = new ArrayList<>();
+    private final List<LoadClient> loadClients = new ArrayList<>();
 
     private final Clock clock;
     private final Permit permit;
@@ -21,12 +21,12 @@ public final class LoadRunner implements AutoCloseable {
         this(target::connect, connections, new SystemClock(), Permit.UNLIMITED);
     }
 
-    public LoadRunner(Supplier<Session> connector, int connections, Clock clock, Permit permit) {
+    public LoadRunner(Supplier<LoadClient> connector, int connections, Clock clock, Permit permit) {
         this.clock = clock;
         this.permit = permit;
         try {
             for (int i = 0; i < connections; i++) {
-                sessions.add(connector.get());
+                loadClients.add(connector.get());
             }
         } catch (RuntimeException e) {
             close();
@@ -48,29 +48,29 @@ public final class LoadRunner implements AutoCloseable {
 
     /** Runs a phase, and returns what it has measured even if it is stopped. */
     public PhaseResult measure(Phase phase, PhaseListener listener) {
-        return new PhaseRun(phase, sessions, clock, permit, listener).run();
+        return new PhaseRun(phase, loadClients, clock, permit, listener).run();
     }
 
     /** The number of keys that exist already. */
-    public long count(KeySpace keys) {
+    public long count(LoadKeys keys) {
         Await reply = new Await();
-        sessions.get(0).count(keys.from(), keys.to(), reply);
+        loadClients.get(0).count(keys.from(), keys.to(), reply);
         return reply.keyCount(ANSWER_MAX_MS);
     }
 
     /** Opens what a first request would open, so that no run pays for it. */
-    public void connect(KeySpace keys) {
+    public void connect(LoadKeys keys) {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MAX_MS);
-        for (Session session : sessions) {
-            while (!answers(session, keys, endNs)) {
+        for (LoadClient loadClient : loadClients) {
+            while (!answers(loadClient, keys, endNs)) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
             }
         }
     }
 
-    private static boolean answers(Session session, KeySpace keys, long endNs) {
+    private static boolean answers(LoadClient loadClient, LoadKeys keys, long endNs) {
         Await reply = new Await();
-        session.get(keys.newKey(), true, reply);
+        loadClient.get(keys.newKey(), true, reply);
         try {
             reply.keyCount(ANSWER_MAX_MS);
             return true;
@@ -84,6 +84,6 @@ public final class LoadRunner implements AutoCloseable {
 
     @Override
     public void close() {
-        sessions.forEach(Session::close);
+        loadClients.forEach(LoadClient::close);
     }
 }

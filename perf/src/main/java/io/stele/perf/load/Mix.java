@@ -52,7 +52,7 @@ public final class Mix {
 
     /** A lane, from any random number. */
     int pick(long random) {
-        double rest = KeySpace.fraction(random);
+        double rest = LoadKeys.fraction(random);
         int lane = 0;
         while (lane < shares.length - 1 && rest >= shares[lane]) {
             rest -= shares[lane++];

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record Phase(
         Mix mix,
-        KeySpace keys,
+        LoadKeys keys,
         int slots,
         long total,
         long durationNs,
@@ -49,7 +49,7 @@ public record Phase(
     }
 
     /** Fills the key space: every key once, in order. */
-    public static Phase load(KeySpace keys, int slots, long seed) {
+    public static Phase load(LoadKeys keys, int slots, long seed) {
         return new Phase(Mix.of(Operation.PUT), keys, slots, keys.keyCount(), 0, 0, true, false, 0, seed);
     }
 

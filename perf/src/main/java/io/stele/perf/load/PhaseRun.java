@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
- * Runs one phase over open sessions, until every operation has succeeded, failed or been given up. Times count from
+ * Runs one phase over open clients, until every operation has succeeded, failed or been given up. Times count from
  * the phase's beginning.
  *
  * <p>Closed loop: every slot keeps one operation under way. Open loop: the caller's thread starts operation n at {@code
@@ -47,14 +47,14 @@ final class PhaseRun {
     private volatile boolean isOutOfSpace;
     private volatile boolean isEnough;
 
-    PhaseRun(Phase phase, List<Session> sessions, Clock clock, Permit permit, PhaseListener listener) {
+    PhaseRun(Phase phase, List<LoadClient> loadClients, Clock clock, Permit permit, PhaseListener listener) {
         this.phase = phase;
         this.clock = clock;
         ledger = new Ledger(phase, listener);
         endNs = phase.durationNs() == 0 ? Long.MAX_VALUE : phase.durationNs();
         free = new ManyToOneConcurrentArrayQueue<>(Math.max(2, phase.slots()));
         for (int i = 0; i < phase.slots(); i++) {
-            slots.add(new Slot(this, phase, i, sessions.get(i % sessions.size()), ledger, permit));
+            slots.add(new Slot(this, phase, i, loadClients.get(i % loadClients.size()), ledger, permit));
         }
         free.addAll(slots);
         generator = new GeneratorWatch(clock);
@@ -169,7 +169,7 @@ final class PhaseRun {
         long group = unsent / UNSENT_GROUPS_MAX + 1;
         for (long ticket = tickets.get(); ticket < due; ticket += group) {
             ledger.onLost(
-                    phase.mix().pick(KeySpace.mix(ticket)), nowNs() - dueNs(ticket), Math.min(group, due - ticket));
+                    phase.mix().pick(LoadKeys.mix(ticket)), nowNs() - dueNs(ticket), Math.min(group, due - ticket));
         }
         return unsent;
     }

@@ -16,7 +16,7 @@ final class Slot implements Completion {
 
     private final PhaseRun run;
     private final Phase phase;
-    private final Session session;
+    private final LoadClient loadClient;
     private final Ledger ledger;
     private final Permit permit;
     private final byte[] key;
@@ -38,10 +38,10 @@ final class Slot implements Completion {
     private long byteCount;
     private long emptyCount;
 
-    Slot(PhaseRun run, Phase phase, int number, Session session, Ledger ledger, Permit permit) {
+    Slot(PhaseRun run, Phase phase, int number, LoadClient loadClient, Ledger ledger, Permit permit) {
         this.run = run;
         this.phase = phase;
-        this.session = session;
+        this.loadClient = loadClient;
         this.ledger = ledger;
         this.permit = permit;
         this.key = phase.keys().newKey();
@@ -73,7 +73,7 @@ final class Slot implements Completion {
 
     /** Returns whether the operation is still under way. */
     private boolean start(long ticket, long whenNs) {
-        KeySpace keys = phase.keys();
+        LoadKeys keys = phase.keys();
         lane = phase.mix().pick(nextRandom());
         Operation operation = phase.mix().operations().get(lane);
         long drawn = nextRandom();
@@ -97,19 +97,19 @@ final class Slot implements Completion {
         return arrivals.incrementAndGet() == 1;
     }
 
-    private void send(Operation operation, KeySpace keys, int valueOffset, int valueLength) {
+    private void send(Operation operation, LoadKeys keys, int valueOffset, int valueLength) {
         switch (operation) {
-            case GET -> session.get(key, phase.serializable(), this);
-            case PUT -> session.put(key, keys.values(), valueOffset, valueLength, this);
-            case TXN -> session.txn(key, keys.values(), valueOffset, valueLength, this);
-            case DELETE -> session.delete(key, this);
-            case LIST -> session.list(keys.from(), keys.to(), phase.listLimit(), phase.serializable(), this);
-            case LOCK -> lock(KeySpace.lockOf(key));
+            case GET -> loadClient.get(key, phase.serializable(), this);
+            case PUT -> loadClient.put(key, keys.values(), valueOffset, valueLength, this);
+            case TXN -> loadClient.txn(key, keys.values(), valueOffset, valueLength, this);
+            case DELETE -> loadClient.delete(key, this);
+            case LIST -> loadClient.list(keys.from(), keys.to(), phase.listLimit(), phase.serializable(), this);
+            case LOCK -> lock(LoadKeys.lockOf(key));
         }
     }
 
     private void lock(byte[] lock) {
-        session.create(
+        loadClient.create(
                 lock,
                 permit.lease(nextRandom()),
                 Completion.of(
@@ -117,7 +117,7 @@ final class Slot implements Completion {
                             if (created == 0) {
                                 onSuccess(0, 0);
                             } else {
-                                session.delete(lock, this);
+                                loadClient.delete(lock, this);
                             }
                         },
                         this::onFailure));
@@ -126,7 +126,7 @@ final class Slot implements Completion {
     /** SplitMix64. */
     private long nextRandom() {
         random += 0x9E3779B97F4A7C15L;
-        return KeySpace.mix(random);
+        return LoadKeys.mix(random);
     }
 
     @Override

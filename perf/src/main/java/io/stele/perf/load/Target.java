@@ -10,11 +10,11 @@ public interface Target extends AutoCloseable {
     /** What {@code --target} calls the client in use. */
     String protocol();
 
-    /** How many sessions carry the load. */
+    /** How many clients carry the load. */
     int connections();
 
-    /** Opens one more session. */
-    Session connect();
+    /** Opens one more client. */
+    LoadClient connect();
 
     Store store();
 
@@ -24,7 +24,7 @@ public interface Target extends AutoCloseable {
     }
 
     /** The metrics of each endpoint that serves them. */
-    Map<String, MetricsPage> metrics();
+    Map<String, ScrapedMetrics> metrics();
 
     @Override
     void close();

@@ -1,6 +1,6 @@
 package io.stele.perf.report;
 
-import io.stele.perf.load.MetricsPage;
+import io.stele.perf.load.ScrapedMetrics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +28,10 @@ public record Stage(String name, long count, double meanNs, double p99Ns) {
     private static final Pattern SERIES = Pattern.compile("(\\w+)_seconds_(sum|count|bucket)(.*)");
 
     /** The sums over the members that have answered both times, and have not restarted in between. */
-    public static List<Stage> between(Map<String, MetricsPage> before, Map<String, MetricsPage> after) {
+    public static List<Stage> between(Map<String, ScrapedMetrics> before, Map<String, ScrapedMetrics> after) {
         Map<String, Sums> stages = new LinkedHashMap<>();
         after.forEach((endpoint, page) -> {
-            MetricsPage earlier = before.get(endpoint);
+            ScrapedMetrics earlier = before.get(endpoint);
             String started = "process_start_time_seconds";
             if (earlier != null && Math.abs(earlier.value(started) - page.value(started)) < 1) {
                 page.values().forEach((name, value) -> add(stages, name, value - earlier.value(name)));

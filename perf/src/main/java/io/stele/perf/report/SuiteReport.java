@@ -51,9 +51,9 @@ public final class SuiteReport {
                 row.add(other ? ratio(first, summaries, s -> s.latency().p50()) : "");
                 row.add(other ? ratio(first, summaries, s -> s.latency().p99()) : "");
             }
-            boolean probed = summaries.stream().allMatch(s -> s.disk() != null);
+            boolean hasBaseline = summaries.stream().allMatch(s -> s.disk() != null);
             row.add(
-                    probed
+                    hasBaseline
                             ? Figures.ratio(
                                     median(summaries, s -> s.latency().p50()),
                                     median(summaries, s -> s.disk().p50()))

@@ -11,8 +11,8 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.MetricsPage;
-import io.stele.perf.load.Session;
+import io.stele.perf.load.LoadClient;
+import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * etcd through plain grpc-java stubs: one channel, so one TCP connection, per session; replies are handled on the event
+ * etcd through plain grpc-java stubs: one channel, so one TCP connection, per client; replies are handled on the event
  * loop that read them, without an executor between; windows wide enough that flow control does not pace a large list.
  */
 final class EtcdTarget implements Target {
@@ -33,13 +33,13 @@ final class EtcdTarget implements Target {
     private final List<String> endpoints;
     private final Access access;
     private final EventLoopGroup eventLoops;
-    private final ServerProbe probe;
+    private final ServerInfo server;
     private final EtcdStore store;
     private final int connections;
     private int connectionCount;
 
-    EtcdTarget(List<String> endpoints, Access access, ServerProbe probe, int connections, int ioThreads) {
-        this.probe = probe;
+    EtcdTarget(List<String> endpoints, Access access, ServerInfo server, int connections, int ioThreads) {
+        this.server = server;
         this.connections = connections;
         store = new EtcdStore(endpoints, this::channel);
         this.endpoints = endpoints;
@@ -50,7 +50,7 @@ final class EtcdTarget implements Target {
 
     @Override
     public String describe() {
-        return probe.stele().orElseGet(() -> "etcd " + version());
+        return server.stele().orElseGet(() -> "etcd " + version());
     }
 
     private String version() {
@@ -89,17 +89,17 @@ final class EtcdTarget implements Target {
 
     @Override
     public boolean countsFreePages() {
-        return probe.stele().isEmpty();
+        return server.stele().isEmpty();
     }
 
     @Override
-    public Session connect() {
-        return new EtcdSession(channel(endpoints.get(connectionCount++ % endpoints.size())));
+    public LoadClient connect() {
+        return new EtcdLoadClient(channel(endpoints.get(connectionCount++ % endpoints.size())));
     }
 
     @Override
-    public Map<String, MetricsPage> metrics() {
-        return probe.metrics();
+    public Map<String, ScrapedMetrics> metrics() {
+        return server.metrics();
     }
 
     private ManagedChannel channel(String endpoint) {

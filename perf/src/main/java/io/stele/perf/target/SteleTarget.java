@@ -4,8 +4,8 @@ import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.MetricsPage;
-import io.stele.perf.load.Session;
+import io.stele.perf.load.LoadClient;
+import io.stele.perf.load.ScrapedMetrics;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import java.util.Map;
@@ -16,12 +16,12 @@ final class SteleTarget implements Target {
     private static final int IN_FLIGHT_MAX = 32_768;
 
     private final SteleClient client;
-    private final ServerProbe probe;
+    private final ServerInfo server;
     private final int connections;
     private final boolean usesBuffers;
 
-    SteleTarget(ClientContext context, ServerProbe probe, int connections, boolean usesBuffers) {
-        this.probe = probe;
+    SteleTarget(ClientContext context, ServerInfo server, int connections, boolean usesBuffers) {
+        this.server = server;
         this.connections = connections;
         this.usesBuffers = usesBuffers;
         try {
@@ -35,7 +35,7 @@ final class SteleTarget implements Target {
     /** With its optional module, the client also works on etcd. */
     @Override
     public String describe() {
-        return probe.stele().orElseGet(() -> {
+        return server.stele().orElseGet(() -> {
             String version = Store.await(client.maintenance().status()).version();
             return (version.startsWith("3.") ? "etcd " : "stele ") + version;
         });
@@ -52,8 +52,8 @@ final class SteleTarget implements Target {
     }
 
     @Override
-    public Session connect() {
-        return usesBuffers ? new BufferSession(client) : new SteleSession(client);
+    public LoadClient connect() {
+        return usesBuffers ? new BufferLoadClient(client) : new SteleLoadClient(client);
     }
 
     @Override
@@ -62,8 +62,8 @@ final class SteleTarget implements Target {
     }
 
     @Override
-    public Map<String, MetricsPage> metrics() {
-        return probe.metrics();
+    public Map<String, ScrapedMetrics> metrics() {
+        return server.metrics();
     }
 
     @Override

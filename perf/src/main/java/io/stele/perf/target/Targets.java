@@ -22,12 +22,15 @@ public final class Targets {
         if (!NAMES.contains(name)) {
             throw new BenchException("unknown target '" + name + "'");
         }
-        ServerProbe probe = new ServerProbe(endpoints, access);
-        if (name.equals("etcd") || (name.equals(AUTO) && probe.stele().isEmpty())) {
+        ServerInfo server = new ServerInfo(endpoints, access);
+        if (name.equals("etcd") || (name.equals(AUTO) && server.stele().isEmpty())) {
             return new EtcdTarget(
-                    endpoints, access, probe, connections == 0 ? GRPC_CONNECTIONS_DEFAULT : connections, ioThreads);
+                    endpoints, access, server, connections == 0 ? GRPC_CONNECTIONS_DEFAULT : connections, ioThreads);
         }
         return new SteleTarget(
-                access.context(endpoints).threadCount(ioThreads), probe, Math.max(1, connections), name.equals(BUFFER));
+                access.context(endpoints).threadCount(ioThreads),
+                server,
+                Math.max(1, connections),
+                name.equals(BUFFER));
     }
 }

@@ -1,6 +1,6 @@
 package io.stele.perf.versus;
 
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
@@ -128,14 +128,14 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
         }
     }
 
-    private KeySpace keysOf(Row row) {
+    private LoadKeys keysOf(Row row) {
         boolean isMixed = row == Row.MIXED;
-        KeySpace keys = KeySpace.hashed("bench/", KEY_LENGTH, keyCount, isMixed ? MIXED_LENGTH_MAX : valueSizeMax, 1)
+        LoadKeys keys = LoadKeys.hashed("bench/", KEY_LENGTH, keyCount, isMixed ? MIXED_LENGTH_MAX : valueSizeMax, 1)
                 .withValuesFrom(isMixed ? MIXED_LENGTH_MIN : valueSize);
         return row == Row.SKEWED ? keys.skewed() : keys;
     }
 
-    private void churn(BenchCluster cluster, KeySpace keys, String label) throws IOException, InterruptedException {
+    private void churn(BenchCluster cluster, LoadKeys keys, String label) throws IOException, InterruptedException {
         Side side = cluster.side();
         try (ClusterLoad load = new ClusterLoad(cluster, isNative, board);
                 GrpcCalls calls = cluster.calls()) {
@@ -171,7 +171,7 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
     }
 
     /** Each cycle ends with a compaction. Its first quarter therefore runs beside the previous one's work. */
-    private Totals runCycles(ClusterLoad load, GrpcCalls calls, KeySpace keys, int count) throws InterruptedException {
+    private Totals runCycles(ClusterLoad load, GrpcCalls calls, LoadKeys keys, int count) throws InterruptedException {
         Totals totals = new Totals();
         long quarterNs = interval.toNanos() / 4;
         for (int cycle = 0; cycle < count; cycle++) {
@@ -182,11 +182,11 @@ public final class ChurnSuite extends Suite<ChurnSuite.Row> {
         return totals;
     }
 
-    private Phase overwrites(KeySpace keys, long durationNs) {
+    private Phase overwrites(LoadKeys keys, long durationNs) {
         return new Phase(Mix.of(Operation.PUT), keys, CLIENTS, 0, durationNs, rate, false, false, 0, ++seed);
     }
 
-    private void restart(BenchCluster cluster, KeySpace keys, String label) throws IOException, InterruptedException {
+    private void restart(BenchCluster cluster, LoadKeys keys, String label) throws IOException, InterruptedException {
         cluster.close();
         long beginNs = System.nanoTime();
         cluster.launch();

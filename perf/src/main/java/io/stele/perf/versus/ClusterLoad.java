@@ -1,7 +1,7 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
@@ -59,12 +59,12 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     /** A closed loop over random keys that ends after so many requests. */
-    static Phase counted(Operation operation, KeySpace keys, int clients, long total, long seed) {
+    static Phase counted(Operation operation, LoadKeys keys, int clients, long total, long seed) {
         return new Phase(Mix.of(operation), keys, clients, total, 0, 0, false, false, 0, seed);
     }
 
     /** A closed loop over random keys that ends after so long. */
-    static Phase timed(Operation operation, KeySpace keys, int clients, Duration duration, long seed) {
+    static Phase timed(Operation operation, LoadKeys keys, int clients, Duration duration, long seed) {
         return new Phase(Mix.of(operation), keys, clients, 0, duration.toNanos(), 0, false, false, 0, seed);
     }
 
@@ -82,7 +82,7 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     /** Opens every connection with one serializable get. */
-    void connect(KeySpace keys) {
+    void connect(LoadKeys keys) {
         runner.connect(keys);
     }
 

@@ -2,7 +2,7 @@ package io.stele.perf.versus;
 
 import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
@@ -128,7 +128,7 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
 
     private void measureColdData(BenchCluster cluster) throws IOException, InterruptedException {
         Phase gets = ClusterLoad.timed(Operation.GET, keys(LARGE_LENGTH), 32, duration, 1);
-        Phase puts = paced(new KeySpace("bench/one/", KEY_LENGTH, 1, 256, 1), 100);
+        Phase puts = paced(new LoadKeys("bench/one/", KEY_LENGTH, 1, 256, 1), 100);
         send(cluster, Phase.load(gets.keys(), 64, 1));
         send(cluster, gets);
         addLatency(cluster, "100 puts/s alone", send(cluster, puts), Double.POSITIVE_INFINITY);
@@ -191,11 +191,11 @@ public final class ConditionsSuite extends Suite<ConditionsSuite.Row> {
         return ClusterLoad.timed(Operation.PUT, keys(valueLength), clients, duration, 1);
     }
 
-    private Phase paced(KeySpace keys, int rate) {
+    private Phase paced(LoadKeys keys, int rate) {
         return new Phase(Mix.of(Operation.PUT), keys, IN_FLIGHT_MAX, 0, duration.toNanos(), rate, false, false, 0, 1);
     }
 
-    private KeySpace keys(int valueLength) {
-        return new KeySpace("bench/keys/", KEY_LENGTH, keyCount, valueLength, 1);
+    private LoadKeys keys(int valueLength) {
+        return new LoadKeys("bench/keys/", KEY_LENGTH, keyCount, valueLength, 1);
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
@@ -173,7 +173,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
 
     private void firstPuts(BenchCluster cluster) throws InterruptedException {
         try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
-            KeySpace keys = keys(keyCount, VALUE_LENGTH);
+            LoadKeys keys = keys(keyCount, VALUE_LENGTH);
             Measured puts = load.run(ClusterLoad.counted(Operation.PUT, keys, CLIENTS, keyCount, 1));
             String label = "3 new members, first " + Figures.count(keyCount) + " gRPC puts";
             board.add(load.side(), label, Unit.RATE, puts.result().throughput(), puts.cpuNsPerRequest());
@@ -181,7 +181,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
     }
 
     private void lightLoad(BenchCluster cluster) throws InterruptedException {
-        KeySpace keys = keys(keyCount, LIGHT_VALUE_LENGTH);
+        LoadKeys keys = keys(keyCount, LIGHT_VALUE_LENGTH);
         long windowNs = window.toNanos();
         Phase puts =
                 new Phase(Mix.of(Operation.PUT), keys, LIGHT_CLIENTS_MAX, 0, windowNs, LIGHT_RATE, false, false, 0, 1);
@@ -249,7 +249,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
     }
 
     private void revoke(BenchCluster cluster) {
-        KeySpace keys = keys(leaseKeys, VALUE_LENGTH);
+        LoadKeys keys = keys(leaseKeys, VALUE_LENGTH);
         try (GrpcCalls calls = cluster.calls()) {
             long lease = calls.putWithLease(keys);
             requireOnAllMembers(cluster, keys, keys.keyCount());
@@ -263,7 +263,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
         }
     }
 
-    private static void requireOnAllMembers(BenchCluster cluster, KeySpace keys, long expected) {
+    private static void requireOnAllMembers(BenchCluster cluster, LoadKeys keys, long expected) {
         for (String endpoint : cluster.memberEndpoints()) {
             try (GrpcCalls calls = new GrpcCalls(endpoint)) {
                 long count = calls.count(keys);
@@ -286,7 +286,7 @@ public final class EverydaySuite extends Suite<EverydaySuite.Row> {
         return ClusterLoad.timed(operation, keys(keyCount, valueLength), clients, duration, 1);
     }
 
-    private static KeySpace keys(long count, int valueLength) {
-        return new KeySpace("bench/", KEY_LENGTH, count, valueLength, 1);
+    private static LoadKeys keys(long count, int valueLength) {
+        return new LoadKeys("bench/", KEY_LENGTH, count, valueLength, 1);
     }
 }

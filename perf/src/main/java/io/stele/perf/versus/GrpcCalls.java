@@ -19,7 +19,7 @@ import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.perf.load.Access;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ final class GrpcCalls implements AutoCloseable {
     }
 
     /** Grants a lease, puts every key with it, and returns its ID. */
-    long putWithLease(KeySpace keys) {
+    long putWithLease(LoadKeys keys) {
         long lease = leases().leaseGrant(
                         LeaseGrantRequest.newBuilder().setTTL(LEASE_TTL_SECONDS).build())
                 .getID();
@@ -103,7 +103,7 @@ final class GrpcCalls implements AutoCloseable {
         leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
-    long count(KeySpace keys) {
+    long count(LoadKeys keys) {
         return kv().range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFrom(keys.from()))
                         .setRangeEnd(ByteString.copyFrom(keys.to()))

@@ -1,7 +1,7 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.DiskProbe;
+import io.stele.perf.load.DiskBaseline;
 import io.stele.perf.load.Pacing;
 import io.stele.perf.load.Reason;
 import io.stele.perf.report.LoadCurves;
@@ -37,7 +37,7 @@ final class HostFloor {
         long total = Math.max(1, rate * duration.toMillis() / 1000);
         Path file = Files.createTempFile(directory, "floor", ".log");
         ExecutorService threads = Executors.newFixedThreadPool(2);
-        try (FileChannel log = DiskProbe.filled(file, DiskProbe.FILE_LENGTH);
+        try (FileChannel log = DiskBaseline.filled(file, DiskBaseline.FILE_LENGTH);
                 ServerSocketChannel listener =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 SocketChannel client = SocketChannel.open(listener.getLocalAddress())
@@ -71,7 +71,7 @@ final class HostFloor {
         ByteBuffer replies = ByteBuffer.allocateDirect(BATCH_BYTES_MAX);
         try (peer) {
             for (long received = 0; peer.read(batch.clear()) > 0; received += batch.limit()) {
-                log.write(batch.flip(), received % (DiskProbe.FILE_LENGTH - BATCH_BYTES_MAX));
+                log.write(batch.flip(), received % (DiskBaseline.FILE_LENGTH - BATCH_BYTES_MAX));
                 log.force(false);
                 long complete = (received + batch.limit()) / requestLength - received / requestLength;
                 peer.write(replies.clear().limit((int) complete));

@@ -1,6 +1,6 @@
 package io.stele.perf.versus;
 
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.option.LengthConverter;
@@ -53,7 +53,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
     /** Of the 256 key ranges that the first two hexadecimal digits form, these are deleted: 90 %. */
     private static final int DELETED_RANGES = 230;
 
-    private KeySpace keys;
+    private LoadKeys keys;
 
     @Option(names = "--keys", paramLabel = "N", description = "Keys to load. Default: ${DEFAULT-VALUE}")
     private long keyCount = 10_000_000;
@@ -89,7 +89,7 @@ public final class LargeSuite extends Suite<LargeSuite.Row> {
         require(rounds > 0 && keyCount > 0 && !duration.isZero(), "--rounds, --keys and --duration must be positive");
         require(members > 0 && members <= MEMBERS_MAX, "--members must be between 1 and " + MEMBERS_MAX);
         require(valueSize <= VALUE_SIZE_MAX, "--value-size must be at most " + VALUE_SIZE_MAX);
-        keys = KeySpace.hashed(PREFIX, KEY_LENGTH, keyCount, valueSize, 1);
+        keys = LoadKeys.hashed(PREFIX, KEY_LENGTH, keyCount, valueSize, 1);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.stele.perf.versus;
 
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
@@ -102,7 +102,7 @@ public final class LatencySuite extends Suite<LatencySuite.Row> {
 
     private void measure(BenchCluster cluster, Row row) throws IOException, InterruptedException {
         String protocol = row == Row.NATIVE ? "native" : "gRPC";
-        KeySpace keys = new KeySpace("bench/", KEY_LENGTH, keyCount, valueLength, 1);
+        LoadKeys keys = new LoadKeys("bench/", KEY_LENGTH, keyCount, valueLength, 1);
         try (ClusterLoad load = new ClusterLoad(cluster, row == Row.NATIVE, board)) {
             load.connect(keys);
             measureCurve(load.side().name() + " " + protocol, rate -> {

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.stele.harness.Program;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Pacing;
@@ -94,7 +94,7 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
                     rounds,
                     sides,
                     (side, round) -> runner.withCluster(side, row == Row.RESTORE ? 1 : MEMBERS, cluster -> {
-                        KeySpace keys = keys(valueSize);
+                        LoadKeys keys = keys(valueSize);
                         try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
                             load.run(
                                     new Phase(Mix.of(Operation.PUT), keys, CLIENTS, keyCount, 0, 0, true, false, 0, 1));
@@ -196,8 +196,8 @@ public final class OperationsSuite extends Suite<OperationsSuite.Row> {
         Files.delete(snapshot);
     }
 
-    private KeySpace keys(int valueLength) {
-        return new KeySpace("bench/", KEY_LENGTH, keyCount, valueLength, 1);
+    private LoadKeys keys(int valueLength) {
+        return new LoadKeys("bench/", KEY_LENGTH, keyCount, valueLength, 1);
     }
 
     private Phase paced(long rate, Duration duration) {

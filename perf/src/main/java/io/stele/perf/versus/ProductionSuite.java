@@ -1,6 +1,6 @@
 package io.stele.perf.versus;
 
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
@@ -169,7 +169,7 @@ public final class ProductionSuite extends Suite<ProductionSuite.Row> {
     }
 
     private Phase lists() {
-        KeySpace keys = new KeySpace("bench/list/", KEY_LENGTH, LIST_KEYS, LARGE_LENGTH, 1);
+        LoadKeys keys = new LoadKeys("bench/list/", KEY_LENGTH, LIST_KEYS, LARGE_LENGTH, 1);
         return ClusterLoad.timed(Operation.LIST, keys, ClusterLoad.CONNECTIONS, duration, 1);
     }
 
@@ -179,7 +179,7 @@ public final class ProductionSuite extends Suite<ProductionSuite.Row> {
                 Mix.of(Operation.PUT), keys(valueLength), IN_FLIGHT_MAX, 0, durationNs, rate, false, false, 0, 1);
     }
 
-    private KeySpace keys(int valueLength) {
-        return new KeySpace("bench/keys/", KEY_LENGTH, keyCount, valueLength, 1);
+    private LoadKeys keys(int valueLength) {
+        return new LoadKeys("bench/keys/", KEY_LENGTH, keyCount, valueLength, 1);
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.perf.versus;
 
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.option.Subcommand;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ abstract class Suite<R extends Enum<R>> extends Subcommand {
         });
     }
 
-    static void requireAllKeys(BenchCluster cluster, KeySpace keys, long count) {
+    static void requireAllKeys(BenchCluster cluster, LoadKeys keys, long count) {
         if (count != keys.keyCount()) {
             throw new BenchException(
                     cluster.side().name() + " has " + count + " of " + keys.keyCount() + " keys after kill -9");

@@ -79,11 +79,11 @@ public final class WatchRun {
     }
 
     private void putAndVerify() throws InterruptedException {
-        long firstRevision = probe();
+        long firstRevision = observeRevision();
         if (plan.behind() > 0) {
             load.bulk(plan.behind());
         }
-        long goal = plan.behind() > 0 ? probe() : 0;
+        long goal = plan.behind() > 0 ? observeRevision() : 0;
         long beginNs = System.nanoTime();
         open(firstRevision);
         if (plan.behind() == 0) {
@@ -180,15 +180,15 @@ public final class WatchRun {
     }
 
     /** Puts once more and returns the revision. */
-    private long probe() throws InterruptedException {
+    private long observeRevision() throws InterruptedException {
         WatchLink link = links.apply(0);
         try {
-            Observer probe = new Observer(-1, 0, new Observer.Lags());
-            link.watch(probe);
+            Observer observer = new Observer(-1, 0, new Observer.Lags());
+            link.watch(observer);
             link.awaitCreated();
             load.bulk(1);
-            await(() -> probe.lastRevision() > 0);
-            return probe.lastRevision();
+            await(() -> observer.lastRevision() > 0);
+            return observer.lastRevision();
         } finally {
             link.close();
         }

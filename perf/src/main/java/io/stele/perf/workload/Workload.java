@@ -1,6 +1,6 @@
 package io.stele.perf.workload;
 
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Phase;
 import java.time.Duration;
@@ -43,9 +43,9 @@ public record Workload(
     /** The keys and values. */
     public record Data(long keys, int keySize, Distribution distribution, int valueSize, int valueSizeMax) {
         /** Keys are longer than wanted where the prefix leaves no room for their number. */
-        public KeySpace under(String prefix, long seed) {
-            KeySpace space = new KeySpace(
-                            prefix, Math.max(keySize, KeySpace.lengthNeeded(prefix, keys)), keys, valueSizeMax, seed)
+        public LoadKeys under(String prefix, long seed) {
+            LoadKeys space = new LoadKeys(
+                            prefix, Math.max(keySize, LoadKeys.lengthNeeded(prefix, keys)), keys, valueSizeMax, seed)
                     .withValuesFrom(valueSize);
             return distribution == Distribution.ZIPF ? space.skewed() : space;
         }
@@ -82,7 +82,7 @@ public record Workload(
         public static final Leases NONE = new Leases(0, 10);
     }
 
-    public Phase phase(KeySpace keys, long rate, long seed) {
+    public Phase phase(LoadKeys keys, long rate, long seed) {
         return new Phase(
                 mix,
                 keys,

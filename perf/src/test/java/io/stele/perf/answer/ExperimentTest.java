@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watchers, leases and the start time, on a simulated clock. */
-class ExperimentTest implements Progress {
+class ExperimentTest implements ProgressDisplay {
     private static final String WORKLOAD = """
             operations: {put: 1}
             keys: {count: 10, distribution: sequential}
@@ -59,7 +59,7 @@ class ExperimentTest implements Progress {
         assertEquals(SimClock.EPOCH_MS + 5000, result.startedAtMs());
         assertEquals(250, result.beside().get("watch").getTotalCount());
         assertEquals(40, (double) result.beside().get("keep-alive").getTotalCount(), 1);
-        assertEquals(Verdict.Status.PASS, Judge.of(result, List.of()).status());
+        assertEquals(Verdict.Status.PASS, VerdictRule.of(result, List.of()).status());
         assertEquals(0, store.keyCount() + store.leases().size());
     }
 

@@ -27,10 +27,10 @@ class MergeTest {
         clock.pause(startSeconds * SimClock.SECOND);
         Path report = Files.createTempDirectory(directory, "generator");
         try (IntervalLog log = new IntervalLog(report, "", clock.epochMs())) {
-            RegressionTest.summary(JudgeTest.run(
+            RegressionTest.summary(VerdictRuleTest.run(
                             clock,
                             new FakeStore(clock.server(0, () -> delayMs * SimClock.MS)),
-                            JudgeTest.phase(64, rate, 10),
+                            VerdictRuleTest.phase(64, rate, 10),
                             log))
                     .write(report);
         }

@@ -19,8 +19,8 @@ class RateSearchTest {
     private SearchReport search(long limit, LongSupplier delayNs, int slots, long rateMax) throws InterruptedException {
         FakeStore store = new FakeStore(clock.server(SimClock.SECOND / limit, delayNs));
         return new RateSearch(
-                        rate -> JudgeTest.run(clock, store, slots, rate, 3),
-                        JudgeTest.thresholds("p99 < 60ms"),
+                        rate -> VerdictRuleTest.run(clock, store, slots, rate, 3),
+                        VerdictRuleTest.thresholds("p99 < 60ms"),
                         step -> {})
                 .run(100, rateMax);
     }

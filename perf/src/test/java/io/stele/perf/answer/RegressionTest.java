@@ -27,14 +27,14 @@ class RegressionTest {
     private List<PhaseResult> rounds(double speed, double noise) {
         return Stream.generate(() -> (long) (50 * SimClock.MS / speed * Math.exp(noise * random.nextGaussian())))
                 .limit(10)
-                .map(delayNs -> JudgeTest.run(clock, new FakeStore(clock.server(0, () -> delayNs)), 1, 0, 1))
+                .map(delayNs -> VerdictRuleTest.run(clock, new FakeStore(clock.server(0, () -> delayNs)), 1, 0, 1))
                 .toList();
     }
 
     static Summary summary(PhaseResult result) {
         var subject = new Summary.Subject(
                 "put", "fake", List.of("m1"), "", Map.of("rate", "" + result.offered(), "thresholds", "p99 < 50ms"));
-        return Summary.of(subject, Map.of(), result, Judge.of(result, List.of()), List.of(), null);
+        return Summary.of(subject, Map.of(), result, VerdictRule.of(result, List.of()), List.of(), null);
     }
 
     @Tag("slow")
@@ -67,7 +67,7 @@ class RegressionTest {
     private List<Summary> run(long delayMs, long rate, long seconds, long failEvery) {
         FakeStore store = new FakeStore(clock.server(0, () -> delayMs * SimClock.MS));
         store.failEvery(failEvery);
-        return List.of(summary(JudgeTest.run(clock, store, 8, rate, seconds)));
+        return List.of(summary(VerdictRuleTest.run(clock, store, 8, rate, seconds)));
     }
 
     @ParameterizedTest

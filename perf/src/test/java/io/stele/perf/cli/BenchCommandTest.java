@@ -280,7 +280,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void shouldSayInOneLineThatTheDirectoryOfADiskProbeIsMissing() {
+    void shouldSayInOneLineThatTheDirectoryOfADiskBaselineIsMissing() {
         assertEquals(1, run("disk", "--dir=/no/such"));
         assertEquals("stele-bench disk: no such directory to measure the disk in: /no/such\n", err.toString());
     }

@@ -37,10 +37,10 @@ public final class FakeStore implements Target, Store {
     private volatile long failEvery = Long.MAX_VALUE;
     private long used;
     private long freeBytes;
-    private Map<String, MetricsPage> metrics = Map.of();
+    private Map<String, ScrapedMetrics> metrics = Map.of();
     private String lateKey;
     private long quota = 1L << 50;
-    private int openSessions;
+    private int openClients;
     private int compactions;
 
     public FakeStore(Replies replies) {
@@ -71,7 +71,7 @@ public final class FakeStore implements Target, Store {
     }
 
     public void publish(String page) {
-        metrics = Map.of("m2", MetricsPage.parse(page));
+        metrics = Map.of("m2", ScrapedMetrics.parse(page));
     }
 
     /** A put that reads overtake, and that is applied before the next deletion of a range. */
@@ -109,7 +109,7 @@ public final class FakeStore implements Target, Store {
     }
 
     @Override
-    public Map<String, MetricsPage> metrics() {
+    public Map<String, ScrapedMetrics> metrics() {
         return metrics;
     }
 
@@ -183,8 +183,8 @@ public final class FakeStore implements Target, Store {
         return entries.size();
     }
 
-    synchronized int openSessions() {
-        return openSessions;
+    synchronized int openClients() {
+        return openClients;
     }
 
     long requestCount() {
@@ -197,9 +197,9 @@ public final class FakeStore implements Target, Store {
     }
 
     @Override
-    public synchronized Session connect() {
-        openSessions++;
-        return new FakeSession();
+    public synchronized LoadClient connect() {
+        openClients++;
+        return new FakeClient();
     }
 
     @Override
@@ -232,7 +232,7 @@ public final class FakeStore implements Target, Store {
         replier.execute(reply);
     }
 
-    private final class FakeSession implements Session {
+    private final class FakeClient implements LoadClient {
         @Override
         public void create(byte[] key, long lease, Completion completion) {
             put(key, key, 0, 0, completion);
@@ -308,7 +308,7 @@ public final class FakeStore implements Target, Store {
         @Override
         public void close() {
             synchronized (FakeStore.this) {
-                openSessions--;
+                openClients--;
             }
         }
     }

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class KeySpaceTest {
-    private final KeySpace keys = new KeySpace("k/", 8, 1000, 10, 1);
+    private final LoadKeys keys = new LoadKeys("k/", 8, 1000, 10, 1);
 
     private String key(long number) {
         byte[] key = keys.newKey();
@@ -54,12 +54,12 @@ class KeySpaceTest {
 
     @Test
     void shouldSplitIntoOneOfTenAndTheOthers() {
-        KeySpace kept = keys.oneOf(10);
-        KeySpace others = keys.allButOneOf(10);
+        LoadKeys kept = keys.oneOf(10);
+        LoadKeys others = keys.allButOneOf(10);
         assertEquals(100, kept.keyCount());
         assertEquals(900, others.keyCount());
         Set<String> all = new HashSet<>();
-        for (KeySpace part : List.of(kept, others)) {
+        for (LoadKeys part : List.of(kept, others)) {
             byte[] key = part.newKey();
             for (long n = 0; n < part.keyCount(); n++) {
                 part.number(key, n);
@@ -74,14 +74,14 @@ class KeySpaceTest {
 
     @Test
     void shouldRefuseKeysTooShortForTheirNumbers() {
-        assertEquals(5, KeySpace.lengthNeeded("k/", 1000));
-        assertEquals(6, KeySpace.lengthNeeded("k/", 1001));
-        assertThrows(IllegalArgumentException.class, () -> new KeySpace("k/", 4, 1000, 10, 1));
+        assertEquals(5, LoadKeys.lengthNeeded("k/", 1000));
+        assertEquals(6, LoadKeys.lengthNeeded("k/", 1001));
+        assertThrows(IllegalArgumentException.class, () -> new LoadKeys("k/", 4, 1000, 10, 1));
     }
 
     @Test
     void shouldSpreadHashedKeysEvenlyWithoutRepeatingOne() {
-        KeySpace keys = KeySpace.hashed("k/", 20, 16_000, 1, 1);
+        LoadKeys keys = LoadKeys.hashed("k/", 20, 16_000, 1, 1);
         Set<String> seen = new HashSet<>();
         int[] countByFirstDigit = new int[16];
         byte[] key = keys.newKey();
@@ -97,8 +97,8 @@ class KeySpaceTest {
 
     @Test
     void shouldChooseSkewedKeysAndMixedLengthsByTheirLogarithm() {
-        KeySpace varied =
-                new KeySpace("k/", 8, 9999, 100_000, 1).withValuesFrom(10).skewed();
+        LoadKeys varied =
+                new LoadKeys("k/", 8, 9999, 100_000, 1).withValuesFrom(10).skewed();
         SplittableRandom random = new SplittableRandom(1);
         int[] keyDigits = new int[4];
         int[] lengthDigits = new int[4];

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 class LoadRunnerTest {
-    private static final KeySpace KEYS = new KeySpace("test/", 16, 1000, 100, 1);
+    private static final LoadKeys KEYS = new LoadKeys("test/", 16, 1000, 100, 1);
 
     private static Phase phase(Operation operation, int slots, long total, long rate) {
         return new Phase(Mix.of(operation), KEYS, slots, total, 0, rate, false, false, 0, 7);
@@ -154,13 +154,13 @@ class LoadRunnerTest {
     }
 
     @Test
-    void shouldCloseEverySession() {
+    void shouldCloseEveryClient() {
         try (FakeStore store = new FakeStore(FakeStore.Replies.FROM_ANOTHER_THREAD)) {
             try (LoadRunner runner = new LoadRunner(store, 5)) {
                 runner.connect(KEYS);
-                assertEquals(5, store.openSessions());
+                assertEquals(5, store.openClients());
             }
-            assertEquals(0, store.openSessions());
+            assertEquals(0, store.openClients());
         }
     }
 }

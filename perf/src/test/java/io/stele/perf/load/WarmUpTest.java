@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class WarmUpTest {
-    private static final KeySpace KEYS = new KeySpace("test/", 16, 1000, 100, 1);
+    private static final LoadKeys KEYS = new LoadKeys("test/", 16, 1000, 100, 1);
     private static final Phase PUTS = new Phase(Mix.of(Operation.PUT), KEYS, 4, 0, 1, 0, false, false, 0, 1);
     private static final long STEP_MS = 20;
 
@@ -18,7 +18,7 @@ class WarmUpTest {
         AtomicInteger asked = new AtomicInteger(-1);
         try (FakeStore store = new FakeStore(FakeStore.Replies.FROM_ANOTHER_THREAD);
                 LoadRunner runner = new LoadRunner(store, 1)) {
-            new WarmUp(runner, PhaseListener.NONE, () -> compiledMs.applyAsLong(asked.incrementAndGet()), STEP_MS)
+            new ClientWarmUp(runner, PhaseListener.NONE, () -> compiledMs.applyAsLong(asked.incrementAndGet()), STEP_MS)
                     .run(PUTS);
         }
         return asked.get();
@@ -31,11 +31,11 @@ class WarmUpTest {
 
     @Test
     void shouldLastAMinimumTimeWithoutCompilation() throws InterruptedException {
-        assertEquals(WarmUp.STEPS_MIN, steps(step -> 0));
+        assertEquals(ClientWarmUp.STEPS_MIN, steps(step -> 0));
     }
 
     @Test
     void shouldEndWhenCompilationNeverSettles() throws InterruptedException {
-        assertEquals(WarmUp.STEPS_MAX, steps(step -> step * STEP_MS));
+        assertEquals(ClientWarmUp.STEPS_MAX, steps(step -> step * STEP_MS));
     }
 }

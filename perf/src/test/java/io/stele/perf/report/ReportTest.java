@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.stele.perf.load.BenchException;
-import io.stele.perf.load.KeySpace;
-import io.stele.perf.load.MetricsPage;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
 import io.stele.perf.load.Sample;
+import io.stele.perf.load.ScrapedMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +116,7 @@ class ReportTest {
     void shouldWriteAnIntervalLogThatHdrHistogramReads() throws IOException {
         Phase phase = new Phase(
                 new Mix(Map.of(Operation.GET, 1.0, Operation.PUT, 1.0)),
-                new KeySpace("k/", 8, 10, 1, 1),
+                new LoadKeys("k/", 8, 10, 1, 1),
                 1,
                 0,
                 MS,
@@ -167,8 +167,8 @@ class ReportTest {
                 #_sum{stage="apply"} Ne-3
                 #_count{stage="apply"} N
                 """.replace("#", "stele_request_stage_duration_seconds");
-        MetricsPage before = MetricsPage.parse(page.replace("N", "1000"));
-        MetricsPage after = MetricsPage.parse(page.replace("N", "3000"));
+        ScrapedMetrics before = ScrapedMetrics.parse(page.replace("N", "1000"));
+        ScrapedMetrics after = ScrapedMetrics.parse(page.replace("N", "3000"));
         assertEquals(
                 List.of(new Stage("request: apply", 2000, 1e6, 4e6)),
                 Stage.between(Map.of("a", before), Map.of("a", after, "b", after)));

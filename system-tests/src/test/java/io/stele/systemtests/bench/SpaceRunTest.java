@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.dev.space.SpaceRun;
 import io.stele.perf.load.Access;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.PhaseListener;
 import io.stele.perf.load.Target;
@@ -29,7 +29,7 @@ final class SpaceRunTest {
 
     @Test
     void shouldReleaseDiskSpaceWithoutDefragmentation() throws Exception {
-        KeySpace keys = new KeySpace("space/", 32, 5_000, 1024, 1);
+        LoadKeys keys = new LoadKeys("space/", 32, 5_000, 1024, 1);
         List<String> lines = new ArrayList<>();
         try (EmbeddedStele server = SmallNode.start(directory);
                 Target target = Targets.open("stele", List.of(SmallNode.address(server)), Access.PLAINTEXT, 2, 1);

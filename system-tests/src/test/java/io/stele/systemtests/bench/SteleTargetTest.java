@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.perf.load.Access;
 import io.stele.perf.load.Completion;
-import io.stele.perf.load.Session;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
 import io.stele.systemtests.SmallNode;
@@ -29,19 +29,19 @@ class SteleTargetTest {
 
     /** Each put starts the next one of its chain, on the network thread. */
     private final class Chain implements Completion {
-        private final Session session;
+        private final LoadClient loadClient;
         private final byte[] key;
         private int left;
 
-        Chain(Session session, int number, int length) {
-            this.session = session;
+        Chain(LoadClient loadClient, int number, int length) {
+            this.loadClient = loadClient;
             key = ("chain" + number).getBytes(StandardCharsets.US_ASCII);
             left = length;
         }
 
         void next() {
             if (left-- > 0) {
-                session.put(key, new byte[LENGTH], 0, LENGTH, this);
+                loadClient.put(key, new byte[LENGTH], 0, LENGTH, this);
             }
         }
 
@@ -65,9 +65,9 @@ class SteleTargetTest {
             throws InterruptedException {
         try (EmbeddedStele server = SmallNode.start(directory);
                 Target target = Targets.open("stele", List.of(SmallNode.address(server)), Access.PLAINTEXT, 1, 1);
-                Session session = target.connect()) {
+                LoadClient loadClient = target.connect()) {
             for (int i = 0; i < COUNT / 3; i++) {
-                new Chain(session, i, 3).next();
+                new Chain(loadClient, i, 3).next();
             }
             open.await();
             assertEquals(List.of(), List.copyOf(failures));

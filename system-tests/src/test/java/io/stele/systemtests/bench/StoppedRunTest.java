@@ -14,9 +14,9 @@ import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
 import io.stele.perf.load.Access;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Permit;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Session;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.SystemClock;
 import io.stele.perf.load.Target;
@@ -66,18 +66,18 @@ class StoppedRunTest {
         Supervisor supervisor = supervisor(stop);
         WatchPlan plan = new WatchPlan(stop + "/watch/", 2, 2, 1, 1000, 0, HOUR_SECONDS, 5, 64, 0, 0, 0, 0, 0);
         try (Target target = Targets.open("stele", List.of(endpoint), Access.PLAINTEXT, 1, 1);
-                Session session = target.connect()) {
+                LoadClient loadClient = target.connect()) {
             WatchResult result = WatchRun.run(
                     plan,
                     "stele",
                     Access.PLAINTEXT,
                     WatchedServers.at(List.of(endpoint), List.of()),
-                    (key, value, done) -> session.put(key, value, 0, value.length, done),
+                    (key, value, done) -> loadClient.put(key, value, 0, value.length, done),
                     supervisor);
             assertStopped(stop, supervisor);
             assertEquals(List.of(), result.violations());
             assertEquals(WRITES, result.puts());
-            assertEquals(WRITES - 1, result.putLatency().getTotalCount(), "all but the probe");
+            assertEquals(WRITES - 1, result.putLatency().getTotalCount(), "all but the first");
         }
     }
 

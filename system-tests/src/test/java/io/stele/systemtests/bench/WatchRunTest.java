@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.load.Access;
-import io.stele.perf.load.Session;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Supervisor;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
@@ -27,14 +27,14 @@ class WatchRunTest {
         try (EmbeddedStele server = SmallNode.start(directory)) {
             List<String> endpoints = List.of(SmallNode.address(server));
             try (Target target = Targets.open("stele", endpoints, Access.PLAINTEXT, 1, 1);
-                    Session session = target.connect()) {
+                    LoadClient loadClient = target.connect()) {
                 WatchPlan plan = new WatchPlan("watch/", 20, 10, 3, 100, 0, 1, 5, 64, 300, 0, 0, 0, 0);
                 WatchResult result = WatchRun.run(
                         plan,
                         "stele",
                         Access.PLAINTEXT,
                         WatchedServers.at(endpoints, List.of()),
-                        (key, value, done) -> session.put(key, value, 0, value.length, done),
+                        (key, value, done) -> loadClient.put(key, value, 0, value.length, done),
                         new Supervisor());
                 assertEquals(List.of(), result.violations());
                 assertEquals(402, result.puts());

@@ -38,7 +38,7 @@ class LeaderKillsTest {
             long counted = watched.coldPutLatency().getTotalCount()
                     + watched.putLatency().getTotalCount()
                     + watched.killedPutLatency().getTotalCount();
-            assertEquals(watched.puts() - 1, counted, "each put is counted, but for the first probe");
+            assertEquals(watched.puts() - 1, counted, "each put is counted, but for the first");
 
             LeasePlan leases = new LeasePlan("lease/", 1, 100, 10, 1, 32, 0, 1, 1, 60_000);
             LeaseResult kept = LeaseRun.run(

@@ -9,7 +9,7 @@ import io.stele.ctl.text.GoNumber;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One running command: its arguments, its flag values and its session. */
+/** One running command: its arguments, its flag values and its runner. */
 public final class Invocation {
     public static final String ENDPOINTS = "endpoints";
     public static final String WRITE_OUT = "write-out";
@@ -17,20 +17,20 @@ public final class Invocation {
     public static final String DIAL_TIMEOUT = "dial-timeout";
     public static final String COMMAND_TIMEOUT = "command-timeout";
 
-    private final Session session;
+    private final CommandRunner runner;
     private final CommandLine line;
 
-    public Invocation(Session session, CommandLine line) {
-        this.session = session;
+    public Invocation(CommandRunner runner, CommandLine line) {
+        this.runner = runner;
         this.line = line;
     }
 
-    public Session session() {
-        return session;
+    public CommandRunner runner() {
+        return runner;
     }
 
     public Console console() {
-        return session.console();
+        return runner.console();
     }
 
     public List<String> arguments() {
@@ -65,7 +65,7 @@ public final class Invocation {
             return given;
         }
         Flag flag = line.command().flag(name);
-        String global = session.global(name);
+        String global = runner.global(name);
         return global != null ? global : flag.defaultValue();
     }
 
@@ -128,7 +128,7 @@ public final class Invocation {
     }
 
     private Connection connection(List<String> endpoints, Security security, boolean isNumbered) {
-        return session.connection(
+        return runner.connection(
                 endpoints, security, durationNs(DIAL_TIMEOUT), durationNs(COMMAND_TIMEOUT), isNumbered);
     }
 

@@ -59,7 +59,7 @@ public record Security(
                 throw Invocation.badArguments("empty user name is not allowed");
             }
             password = colon < 0
-                    ? invocation.session().password(prefix.isEmpty() ? "Password: " : "Destination Password: ", user)
+                    ? invocation.runner().password(prefix.isEmpty() ? "Password: " : "Destination Password: ", user)
                     : user.substring(colon + 1);
             user = colon < 0 ? user : user.substring(0, colon);
         }

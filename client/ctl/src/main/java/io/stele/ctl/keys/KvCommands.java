@@ -30,7 +30,7 @@ public final class KvCommands {
     private KvCommands() {}
 
     public static int put(Invocation invocation) {
-        Op.Put operation = putOperation(invocation, !invocation.session().inShell());
+        Op.Put operation = putOperation(invocation, !invocation.runner().inShell());
         OutputFormat format = invocation.format();
         format.put(await(invocation.client().kv().put(operation.key(), operation.value(), operation.options())));
         return 0;
@@ -215,7 +215,7 @@ public final class KvCommands {
                             + GoQuote.quote(invocation.arguments().get(1))
                             + " will be deleted. Please interrupt the command within next 2 seconds to cancel."
                             + " You can provide `--range` flag to avoid the delay.");
-            invocation.session().context().pause().forNs(DELETE_WARNING_NS);
+            invocation.runner().context().pause().forNs(DELETE_WARNING_NS);
         }
         format.delete(await(invocation.client().kv().delete(operation.key(), operation.options())));
         return 0;

@@ -70,7 +70,7 @@ public final class LeaseCommands {
         boolean once = invocation.flag("once");
         OutputFormat format = invocation.format();
         Connection connection = invocation.connection();
-        CliContext.Pause pause = invocation.session().context().pause();
+        CliContext.Pause pause = invocation.runner().context().pause();
         long endNs = System.nanoTime(); // the lease's expiry, as far as it is known here
         while (true) {
             long sentNs = System.nanoTime();

@@ -91,7 +91,7 @@ public final class MirrorCommand implements WatchListener {
         MirrorCommand mirror = new MirrorCommand(
                 invocation.connection(),
                 invocation.destination(List.of(arguments.get(0).split(","))),
-                invocation.session().context().pause(),
+                invocation.runner().context().pause(),
                 Octets.toBytes(prefix),
                 Octets.toBytes(newPrefix.isEmpty() && !withoutPrefix ? prefix : newPrefix),
                 (int) operationsMax);

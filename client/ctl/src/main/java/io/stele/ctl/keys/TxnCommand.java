@@ -35,7 +35,7 @@ public final class TxnCommand {
     private TxnCommand() {}
 
     public static int run(Invocation invocation) {
-        if (!invocation.session().inShell()) {
+        if (!invocation.runner().inShell()) {
             check(invocation); // before the user types any lines
         }
         List<String> compares = section(invocation, "compares:");
@@ -87,7 +87,7 @@ public final class TxnCommand {
         }
         List<String> lines = new ArrayList<>();
         while (true) {
-            String line = invocation.session().lines().next("... ");
+            String line = invocation.runner().lines().next("... ");
             if (line == null) {
                 throw new CliException(
                         CliException.INVALID_INPUT,
@@ -108,7 +108,7 @@ public final class TxnCommand {
         }
         Invocation part;
         try {
-            part = new Invocation(invocation.session(), CommandLine.parse(invocation.root(), words));
+            part = new Invocation(invocation.runner(), CommandLine.parse(invocation.root(), words));
         } catch (CliException e) {
             throw new CliException(CliException.INVALID_INPUT, "invalid txn request: " + line + "; " + reason(e));
         }

@@ -11,9 +11,9 @@ import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.ctl.command.Command;
 import io.stele.ctl.command.CommandLine;
+import io.stele.ctl.command.CommandRunner;
 import io.stele.ctl.command.Flag;
 import io.stele.ctl.command.Invocation;
-import io.stele.ctl.command.Session;
 import io.stele.ctl.format.OutputFormat;
 import io.stele.ctl.text.ChildProgram;
 import io.stele.ctl.text.CliException;
@@ -53,7 +53,7 @@ public final class WatchCommand {
     }
 
     private String variable(String name) {
-        return Octets.utf8(invocation.session().context().environment().getOrDefault(name, ""));
+        return Octets.utf8(invocation.runner().context().environment().getOrDefault(name, ""));
     }
 
     /** The flags that an interactive line may have too. */
@@ -112,7 +112,7 @@ public final class WatchCommand {
     private void startLine(String line, List<String> words, OutputFormat format) {
         Command command = new Command("watch", "").flags(flags());
         Invocation one =
-                new Invocation(invocation.session(), CommandLine.parse(command, words.subList(1, words.size())));
+                new Invocation(invocation.runner(), CommandLine.parse(command, words.subList(1, words.size())));
         try {
             start(one, format);
         } catch (CliException e) {
@@ -255,7 +255,7 @@ public final class WatchCommand {
         ended.complete(why);
         if (invocation.flag("interactive")) {
             try {
-                Session.report(console, why);
+                CommandRunner.report(console, why);
             } finally {
                 Runtime.getRuntime().halt(why.exitCode()); // the main thread is blocked on input
             }

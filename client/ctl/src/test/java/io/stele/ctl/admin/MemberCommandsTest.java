@@ -8,8 +8,8 @@ import io.stele.client.Member;
 import io.stele.client.MemberListResult;
 import io.stele.ctl.Ctl;
 import io.stele.ctl.command.CommandLine;
+import io.stele.ctl.command.CommandRunner;
 import io.stele.ctl.command.Invocation;
-import io.stele.ctl.command.Session;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Console;
 import io.stele.ctl.text.Octets;
@@ -42,14 +42,14 @@ final class MemberCommandsTest {
     private String run(int exitCode, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Console console = new Console(InputStream.nullInputStream(), out, out);
-        Session session = new Session(CTL.context(Map.of(), console), Map.of());
-        Invocation invocation = new Invocation(session, CommandLine.parse(Ctl.ROOT, List.of(words)));
+        CommandRunner runner = new CommandRunner(CTL.context(Map.of(), console), Map.of());
+        Invocation invocation = new Invocation(runner, CommandLine.parse(Ctl.ROOT, List.of(words)));
         int found;
         try {
             found = MemberReplaceCommand.run(invocation, invocation.format(), list(0), this::replace);
             console.flush();
         } catch (CliException e) {
-            found = Session.report(console, e);
+            found = CommandRunner.report(console, e);
         }
         assertEquals(exitCode, found);
         return Octets.of(out.toByteArray());

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.ctl.Ctl;
 import io.stele.ctl.command.CommandLine;
+import io.stele.ctl.command.CommandRunner;
 import io.stele.ctl.command.Invocation;
-import io.stele.ctl.command.Session;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Console;
 import io.stele.ctl.text.Octets;
@@ -39,7 +39,8 @@ final class UsageCommandsTest {
         Console console = new Console(InputStream.nullInputStream(), out, out);
         CommandLine line = CommandLine.parse(Ctl.ROOT, Words.split("top " + flags));
         TopCommand.run(
-                new Invocation(new Session(CTL.context(Map.of(), console), Map.of()), line), endpoint -> DIAGNOSTICS);
+                new Invocation(new CommandRunner(CTL.context(Map.of(), console), Map.of()), line),
+                endpoint -> DIAGNOSTICS);
         console.flush();
         return Octets.of(out.toByteArray()).replaceAll(" +", " ");
     }

@@ -76,7 +76,7 @@ public final class ClusterCrashLoop {
     private static final int THINK_TIME_MS_MAX = 20;
 
     private static final int AFTER_KILL_MS = 1_500;
-    private static final Bytes PROBE = Bytes.of("cluster-crash-loop");
+    private static final Bytes FIRST_KEY = Bytes.of("cluster-crash-loop");
 
     private final Path directory;
     private final MemberHosts hosts;
@@ -163,7 +163,7 @@ public final class ClusterCrashLoop {
     /** One more write, because the gap that is still open when a fault ends may be the longest. */
     private void awaitWrite(SteleClient client) {
         try {
-            client.kv().put(PROBE, PROBE).join();
+            client.kv().put(FIRST_KEY, FIRST_KEY).join();
             gaps.onAcknowledged();
         } catch (CompletionException e) {
             violations.add("a write right after a fault failed: " + e.getCause());

@@ -17,7 +17,7 @@ import java.util.List;
 public final class LeaderKills implements WatchedServers, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int AFTER_KILL_MS = 1_500;
-    private static final Bytes PROBE = Bytes.of("leader-kills");
+    private static final Bytes FIRST_KEY = Bytes.of("leader-kills");
 
     private final ScratchDirectory directory;
     private final ProcessCluster cluster;
@@ -60,7 +60,7 @@ public final class LeaderKills implements WatchedServers, AutoCloseable {
         int leader = Math.max(0, cluster.leader(client));
         gaps.begin();
         cluster.node(leader).kill();
-        client.kv().put(PROBE, PROBE).join();
+        client.kv().put(FIRST_KEY, FIRST_KEY).join();
         gaps.onAcknowledged();
         gaps.end();
         Thread.sleep(AFTER_KILL_MS);

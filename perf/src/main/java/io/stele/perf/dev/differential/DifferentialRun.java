@@ -5,7 +5,7 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.harness.Program;
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Target;
@@ -92,7 +92,7 @@ public final class DifferentialRun {
 
         for (String endpoint : List.of(stele, etcd)) {
             try (Target target = Targets.open("etcd", List.of(endpoint), Access.PLAINTEXT, 1, 1)) {
-                Territory.requireNew(
+                Reservation.requireNew(
                         target,
                         "this command deletes and compacts everywhere, so it cannot use " + endpoint
                                 + "; without endpoints it starts its own servers");

@@ -2,7 +2,7 @@ package io.stele.perf.dev.space;
 
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.DiskWatch;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
@@ -58,7 +58,7 @@ public final class SpaceRun {
 
     private final Target target;
     private final LoadRunner runner;
-    private final KeySpace keys;
+    private final LoadKeys keys;
     private final Plan plan;
     private final PhaseListener progress;
     private final Consumer<String> lines;
@@ -66,7 +66,7 @@ public final class SpaceRun {
     public SpaceRun(
             Target target,
             LoadRunner runner,
-            KeySpace keys,
+            LoadKeys keys,
             Plan plan,
             PhaseListener progress,
             Consumer<String> lines) {
@@ -85,7 +85,7 @@ public final class SpaceRun {
             fill("overwrite " + i);
             target.store().compact();
         }
-        KeySpace deleted = keys.allButOneOf(KEPT_OF);
+        LoadKeys deleted = keys.allButOneOf(KEPT_OF);
         step(
                 "delete",
                 new Phase(
@@ -99,7 +99,7 @@ public final class SpaceRun {
                         false,
                         0,
                         plan.seed()));
-        KeySpace kept = keys.oneOf(KEPT_OF);
+        LoadKeys kept = keys.oneOf(KEPT_OF);
         if (runner.count(keys) != kept.keyCount()) {
             throw new BenchException(
                     "there are " + runner.count(keys) + " keys after deleting, not " + kept.keyCount());
@@ -129,13 +129,13 @@ public final class SpaceRun {
                 Figures.bytes(DirectoryLength.of(plan.dataDir()).bytes())));
     }
 
-    private Outcome watch(KeySpace kept) throws IOException, InterruptedException {
+    private Outcome watch(LoadKeys kept) throws IOException, InterruptedException {
         try (DiskWatch disk = DiskWatch.begin(plan.dataDir().toAbsolutePath().getParent())) {
             return watch(kept, disk);
         }
     }
 
-    private Outcome watch(KeySpace kept, DiskWatch disk) throws IOException, InterruptedException {
+    private Outcome watch(LoadKeys kept, DiskWatch disk) throws IOException, InterruptedException {
         long pair = (long) kept.keyLength() + kept.valueLength();
         long beginNs = System.nanoTime();
         Histogram puts = new Histogram(3);
@@ -176,7 +176,7 @@ public final class SpaceRun {
     }
 
     /** Latency counts from the send, because the pacer's lateness is not the store's. */
-    private Histogram aSecondOfPuts(KeySpace kept) throws InterruptedException {
+    private Histogram aSecondOfPuts(LoadKeys kept) throws InterruptedException {
         Phase light = new Phase(
                 Mix.of(Operation.PUT),
                 kept,

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.load.FakeStore;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The engine's figures and verdicts for servers whose behaviour is known. */
-class JudgeTest {
-    private static final KeySpace KEYS = new KeySpace("k/", 8, 10, 8, 1);
+class VerdictRuleTest {
+    private static final LoadKeys KEYS = new LoadKeys("k/", 8, 10, 8, 1);
 
     private final SimClock clock = new SimClock();
 
@@ -59,7 +59,7 @@ class JudgeTest {
     }
 
     private static void assertVerdict(Status status, String words, PhaseResult result, String... thresholds) {
-        Verdict verdict = Judge.of(result, thresholds(thresholds));
+        Verdict verdict = VerdictRule.of(result, thresholds(thresholds));
         assertEquals(status, verdict.status(), verdict.text());
         assertTrue(verdict.text().contains(words), verdict.text());
     }

@@ -23,8 +23,8 @@ import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.perf.load.Completion;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Reason;
-import io.stele.perf.load.Session;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,7 +34,7 @@ import java.util.function.LongConsumer;
  * One gRPC channel. Keys and values are wrapped instead of copied, so they must not change until the response. Calls
  * bypass the generated stubs to avoid their allocations.
  */
-final class EtcdSession implements Session {
+final class EtcdLoadClient implements LoadClient {
     private static final int CLOSE_MAX_SECONDS = 5;
 
     /** A stream for each keep-alive, so that each has a current token. */
@@ -46,7 +46,7 @@ final class EtcdSession implements Session {
     private final ManagedChannel channel;
     private EtcdWatches watches;
 
-    EtcdSession(ManagedChannel channel) {
+    EtcdLoadClient(ManagedChannel channel) {
         this.channel = channel;
     }
 

@@ -4,9 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/** A session that leaves to another whatever it does not do itself. */
-public interface ForwardingSession extends Session {
-    Session next();
+/** A client that delegates each operation that a subclass does not override. */
+public interface ForwardingClient extends LoadClient {
+    LoadClient next();
 
     @Override
     default void get(byte[] key, boolean serializable, Completion completion) {

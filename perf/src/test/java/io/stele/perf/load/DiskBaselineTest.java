@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DiskProbeTest {
+class DiskBaselineTest {
     @TempDir
     private Path directory;
 
     @Test
     void shouldMeasureAtLeastOnceAndLeaveNothingBehind() throws IOException {
-        assertTrue(DiskProbe.measure(directory, 256, 1).getTotalCount() >= 1);
+        assertTrue(DiskBaseline.measure(directory, 256, 1).getTotalCount() >= 1);
         try (Stream<Path> files = Files.list(directory)) {
             assertEquals(0, files.count());
         }

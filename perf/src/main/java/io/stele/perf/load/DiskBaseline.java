@@ -14,19 +14,19 @@ import org.HdrHistogram.Histogram;
  * The lower bound of a durable put: a write into a preallocated and synced file, followed by fdatasync. With one
  * client, no store that syncs every write can be faster.
  */
-public final class DiskProbe {
+public final class DiskBaseline {
     public static final int FILE_LENGTH = 16 << 20;
     private static final int FILL_LENGTH = 64 << 10;
     private static final int WARM_UP_COUNT = 100;
 
-    private DiskProbe() {}
+    private DiskBaseline() {}
 
     /** Measures for about the given time, in a temporary file. */
     public static Histogram measure(Path directory, int length, long durationNs) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new BenchException("no such directory to measure the disk in: " + directory);
         }
-        Path file = Files.createTempFile(directory, "stele-bench-", ".probe");
+        Path file = Files.createTempFile(directory, "stele-bench-", ".tmp");
         try (FileChannel channel = filled(file, length)) {
             return measure(channel, length, durationNs);
         } finally {

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
  * <p>Values are windows into one block of random bytes, so that no store can compress or deduplicate them and no
  * operation copies or fills anything.
  */
-public final class KeySpace {
+public final class LoadKeys {
     private static final int BLOCK_LENGTH = 1 << 20;
     private static final int HASH_DIGITS = 16;
 
@@ -29,11 +29,11 @@ public final class KeySpace {
     private final long first;
     private final long part;
 
-    public KeySpace(String prefix, int keyLength, long keyCount, int valueLength, long seed) {
+    public LoadKeys(String prefix, int keyLength, long keyCount, int valueLength, long seed) {
         this(prefix, keyLength, keyCount, valueLength, seed, false);
     }
 
-    private KeySpace(String prefix, int keyLength, long keyCount, int valueLength, long seed, boolean isHashed) {
+    private LoadKeys(String prefix, int keyLength, long keyCount, int valueLength, long seed, boolean isHashed) {
         int needed = isHashed ? prefix.length() + HASH_DIGITS : lengthNeeded(prefix, keyCount);
         if (keyLength < needed) {
             throw new IllegalArgumentException("keys of " + keyLength + " bytes cannot hold " + needed);
@@ -54,7 +54,7 @@ public final class KeySpace {
         this.part = 1;
     }
 
-    private KeySpace(KeySpace all, long whole, long first, long part, boolean isSkewed, int valueLengthMin) {
+    private LoadKeys(LoadKeys all, long whole, long first, long part, boolean isSkewed, int valueLengthMin) {
         if (all.whole != 1 || all.keyCount % whole != 0) {
             throw new IllegalArgumentException(all.keyCount + " keys do not divide by " + whole);
         }
@@ -73,28 +73,28 @@ public final class KeySpace {
     }
 
     /** Keys with a hexadecimal hash of their number after the prefix: distinct, and in random order when loaded. */
-    public static KeySpace hashed(String prefix, int keyLength, long keyCount, int valueLength, long seed) {
-        return new KeySpace(prefix, keyLength, keyCount, valueLength, seed, true);
+    public static LoadKeys hashed(String prefix, int keyLength, long keyCount, int valueLength, long seed) {
+        return new LoadKeys(prefix, keyLength, keyCount, valueLength, seed, true);
     }
 
     /** One key of every {@code n}, the first. Its range is still that of all keys. */
-    public KeySpace oneOf(int n) {
-        return new KeySpace(this, n, 0, 1, isSkewed, valueLengthMin);
+    public LoadKeys oneOf(int n) {
+        return new LoadKeys(this, n, 0, 1, isSkewed, valueLengthMin);
     }
 
     /** The keys that {@link #oneOf} leaves out. */
-    public KeySpace allButOneOf(int n) {
-        return new KeySpace(this, n, 1, n - 1, isSkewed, valueLengthMin);
+    public LoadKeys allButOneOf(int n) {
+        return new LoadKeys(this, n, 1, n - 1, isSkewed, valueLengthMin);
     }
 
     /** Random loads choose key n with a probability of about 1/n, as in Zipf's law. */
-    public KeySpace skewed() {
-        return new KeySpace(this, 1, 0, 1, true, valueLengthMin);
+    public LoadKeys skewed() {
+        return new LoadKeys(this, 1, 0, 1, true, valueLengthMin);
     }
 
     /** Values have any length from this one, at least 1, to {@link #valueLength()}; each doubling is equally likely. */
-    public KeySpace withValuesFrom(int lengthMin) {
-        return new KeySpace(this, 1, 0, 1, isSkewed, lengthMin);
+    public LoadKeys withValuesFrom(int lengthMin) {
+        return new LoadKeys(this, 1, 0, 1, isSkewed, lengthMin);
     }
 
     /** The number of a key, from any random number. */

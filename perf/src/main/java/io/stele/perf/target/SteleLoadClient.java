@@ -17,8 +17,8 @@ import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
 import io.stele.perf.load.Completion;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Reason;
-import io.stele.perf.load.Session;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -26,13 +26,13 @@ import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 
 /** The futures of the Java client. The target owns the client and closes it. */
-final class SteleSession implements Session {
+final class SteleLoadClient implements LoadClient {
     private static final GetOptions SERIALIZABLE = GetOptions.DEFAULT.withSerializable();
 
     private final SteleClient client;
     private final KvClient kv;
 
-    SteleSession(SteleClient client) {
+    SteleLoadClient(SteleClient client) {
         this.client = client;
         kv = client.kv();
     }

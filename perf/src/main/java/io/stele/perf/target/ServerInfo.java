@@ -6,7 +6,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.stele.perf.load.Access;
-import io.stele.perf.load.MetricsPage;
+import io.stele.perf.load.ScrapedMetrics;
 import io.stele.transport.codec.ClientHelloEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
@@ -31,7 +31,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** What the endpoints tell a client that has not logged in: whether they are Stele, and their metrics. */
-final class ServerProbe {
+final class ServerInfo {
     private static final int HELLO_TIMEOUT_MS = 10_000;
     private static final int METRICS_TIMEOUT_MS = 3_000;
     private static final int LENGTH_MAX = 16 << 20;
@@ -41,7 +41,7 @@ final class ServerProbe {
     private SSLSocketFactory tls;
     private Set<String> releases;
 
-    ServerProbe(List<String> endpoints, Access access) {
+    ServerInfo(List<String> endpoints, Access access) {
         this.endpoints = endpoints;
         this.access = access;
     }
@@ -85,17 +85,17 @@ final class ServerProbe {
         }
     }
 
-    Map<String, MetricsPage> metrics() {
-        Map<String, MetricsPage> pages = new LinkedHashMap<>();
+    Map<String, ScrapedMetrics> metrics() {
+        Map<String, ScrapedMetrics> pages = new LinkedHashMap<>();
         endpoints.forEach(endpoint -> metrics(endpoint).ifPresent(page -> pages.put(endpoint, page)));
         return pages;
     }
 
-    private Optional<MetricsPage> metrics(String endpoint) {
+    private Optional<ScrapedMetrics> metrics(String endpoint) {
         try (Socket socket = connect(endpoint, METRICS_TIMEOUT_MS)) {
             socket.getOutputStream().write(("GET /metrics HTTP/1.0\r\nHost: " + endpoint + "\r\n\r\n").getBytes(UTF_8));
-            return Optional.of(
-                            MetricsPage.parse(new String(socket.getInputStream().readNBytes(LENGTH_MAX), UTF_8)))
+            return Optional.of(ScrapedMetrics.parse(
+                            new String(socket.getInputStream().readNBytes(LENGTH_MAX), UTF_8)))
                     .filter(page -> !page.values().isEmpty());
         } catch (IOException e) {
             return Optional.empty(); // the report says that the server's own figures are missing

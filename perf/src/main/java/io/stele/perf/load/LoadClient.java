@@ -6,9 +6,9 @@ import java.util.function.LongConsumer;
 
 /**
  * One connection to a store under load. Operations are started from any thread and end in a {@link Completion}; many
- * may be under way. Keys and values stay untouched by the caller until then, so a session need not copy them.
+ * may be under way. Keys and values stay untouched by the caller until then, so a client need not copy them.
  */
-public interface Session extends AutoCloseable {
+public interface LoadClient extends AutoCloseable {
     void put(byte[] key, byte[] values, int offset, int length, Completion completion);
 
     void get(byte[] key, boolean serializable, Completion completion);
@@ -32,7 +32,7 @@ public interface Session extends AutoCloseable {
 
     /**
      * Watches {@code [from, to)}, or one key if {@code to} is empty, and passes on the first eight bytes of each value
-     * that has them. The future completes when the watch exists. One thread adds a session's watches.
+     * that has them. The future completes when the watch exists. One thread adds a client's watches.
      */
     CompletableFuture<?> watch(byte[] from, byte[] to, LongConsumer stamps, Consumer<String> onLost);
 

@@ -3,7 +3,7 @@ package io.stele.perf.answer;
 import io.stele.perf.load.PhaseListener;
 
 /** Shows what a run is doing. */
-public interface Progress extends PhaseListener {
+public interface ProgressDisplay extends PhaseListener {
     void begin(String activity);
 
     /** Removes the progress from the screen. */

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * Runs the load unmeasured until the JIT compiler has finished with this client's code. Compiling costs as much CPU
  * time as several hundred thousand operations, which a server on the same machine would lose.
  */
-public final class WarmUp {
+public final class ClientWarmUp {
     static final int STEPS_MIN = 3;
     static final int STEPS_MAX = 20;
     public static final Duration LENGTH_MAX = Duration.ofSeconds(STEPS_MAX);
@@ -22,12 +22,12 @@ public final class WarmUp {
     private final LongSupplier compiledMs;
     private final long stepMs;
 
-    public WarmUp(LoadRunner runner, PhaseListener listener) {
-        this(runner, listener, WarmUp::compiledMs, TimeUnit.SECONDS.toMillis(1));
+    public ClientWarmUp(LoadRunner runner, PhaseListener listener) {
+        this(runner, listener, ClientWarmUp::compiledMs, TimeUnit.SECONDS.toMillis(1));
     }
 
     /** {@code compiledMs} gives the total compilation time so far. */
-    public WarmUp(LoadRunner runner, PhaseListener listener, LongSupplier compiledMs, long stepMs) {
+    public ClientWarmUp(LoadRunner runner, PhaseListener listener, LongSupplier compiledMs, long stepMs) {
         this.runner = runner;
         this.listener = listener;
         this.compiledMs = compiledMs;

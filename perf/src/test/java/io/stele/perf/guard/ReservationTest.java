@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.FakeStore;
-import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadKeys;
 import io.stele.perf.load.LoadRunner;
 import io.stele.perf.load.Mix;
 import io.stele.perf.load.Operation;
@@ -26,15 +26,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TerritoryTest {
+class ReservationTest {
     private static final long QUOTA = 200_000_000;
 
     private final SimClock clock = new SimClock();
     private final FakeStore store = new FakeStore(clock.server(0, () -> 10 * SimClock.MS));
 
-    private Territory claim(boolean mayMove, double bytes) {
+    private Reservation claim(boolean mayMove, double bytes) {
         store.quota(QUOTA);
-        return Territory.claim(store, new Claim("p/run/", mayMove, "\\d{5}", 2, bytes), clock, note -> {});
+        return Reservation.claim(store, new Claim("p/run/", mayMove, "\\d{5}", 2, bytes), clock, note -> {});
     }
 
     private List<String> keys() {
@@ -46,10 +46,10 @@ class TerritoryTest {
     void shouldRefuseOrAvoidAPrefixInUse(String foreign) {
         store.put(foreign, "theirs");
         assertThrows(BenchException.class, () -> claim(false, 0));
-        try (Territory moved = claim(true, 0)) {
+        try (Reservation moved = claim(true, 0)) {
             assertNotEquals("p/run/", moved.prefix());
         }
-        assertEquals(List.of(), Sweep.clean(store, "p/"));
+        assertEquals(List.of(), Cleanup.clean(store, "p/"));
         assertEquals(List.of(foreign), keys());
         assertEquals(Optional.of("theirs"), store.value(foreign));
     }
@@ -60,12 +60,12 @@ class TerritoryTest {
         Random random = new Random(seed);
         Set<String> foreign = new TreeSet<>(List.of("p/run", "p/run0"));
         long neighbour;
-        try (Territory territory = claim(false, 0)) {
+        try (Reservation reservation = claim(false, 0)) {
             random.ints(15_000, 10_000, 99_999).forEach(number -> store.put("p/run/" + number, ""));
             random.ints(50, 0, 99_999).forEach(number -> foreign.add("p/run/" + number + "x"));
             foreign.forEach(key -> store.put(key, ""));
-            neighbour = territory.lease(1) + 1;
-            LongStream.of(territory.lease(0), territory.lease(1), neighbour)
+            neighbour = reservation.lease(1) + 1;
+            LongStream.of(reservation.lease(0), reservation.lease(1), neighbour)
                     .forEach(id -> store.grant(id, 9).join());
         }
         assertEquals(List.copyOf(foreign), keys());
@@ -74,22 +74,22 @@ class TerritoryTest {
 
     @Test
     void shouldLeaveKeptKeysUntilTheyAreCleaned() {
-        try (Territory fill = claim(true, 0)) {
+        try (Reservation fill = claim(true, 0)) {
             store.put("p/run/00001", "");
             fill.keep();
         }
-        try (Territory later = claim(true, 0)) {
+        try (Reservation later = claim(true, 0)) {
             assertEquals("p/run/", later.prefix());
         }
         assertEquals(2, keys().size());
-        assertEquals(List.of("p/run/"), Sweep.clean(store, "p/"));
+        assertEquals(List.of("p/run/"), Cleanup.clean(store, "p/"));
         assertEquals(List.of(), keys());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shouldLeaveNothingOfTwoRunsOnOnePrefix(int firstToEnd) {
-        List<Territory> runs = List.of(claimKeys(QUOTA, 5), claimKeys(QUOTA, 5));
+        List<Reservation> runs = List.of(claimKeys(QUOTA, 5), claimKeys(QUOTA, 5));
         runs.get(firstToEnd).close();
         store.put("p/run/00001", "");
         runs.get(1 - firstToEnd).close();
@@ -108,7 +108,7 @@ class TerritoryTest {
         Clock.Repetition compactions = clock.every((compacts ? 1 : 999) * SimClock.SECOND, store::compact);
         Phase puts = new Phase(
                 Mix.of(Operation.PUT),
-                new KeySpace("p/run/", 11, 1, 200_000, 1),
+                new LoadKeys("p/run/", 11, 1, 200_000, 1),
                 1,
                 0,
                 20 * SimClock.SECOND,
@@ -118,8 +118,8 @@ class TerritoryTest {
                 0,
                 1);
         try (compactions;
-                Territory territory = claim(false, 0);
-                LoadRunner runner = new LoadRunner(store::connect, 1, clock, territory)) {
+                Reservation reservation = claim(false, 0);
+                LoadRunner runner = new LoadRunner(store::connect, 1, clock, reservation)) {
             assertEquals(
                     compacts ? List.of() : List.of(PhaseResult.OUT_OF_SPACE),
                     runner.measure(puts, PhaseListener.NONE).invalid());
@@ -127,17 +127,17 @@ class TerritoryTest {
         }
     }
 
-    private Territory claimKeys(long quota, int digits) {
+    private Reservation claimKeys(long quota, int digits) {
         store.quota(quota);
-        Claim claim = new Claim("p/run/", false, KeySpace.shape(digits), 0, 0, 99_999, 6 + digits);
-        return Territory.claim(store, claim, clock, note -> {});
+        Claim claim = new Claim("p/run/", false, LoadKeys.shape(digits), 0, 0, 99_999, 6 + digits);
+        return Reservation.claim(store, claim, clock, note -> {});
     }
 
     /** Puts 100 new keys a second until the guard stops it, and cleans up. */
     private void fill(long quota, int digits, int valueLength) {
-        Phase puts = Phase.load(new KeySpace("p/run/", 6 + digits, 99_999, valueLength, 1), 1, 1);
-        try (Territory territory = claimKeys(quota, digits);
-                LoadRunner runner = new LoadRunner(store::connect, 1, clock, territory)) {
+        Phase puts = Phase.load(new LoadKeys("p/run/", 6 + digits, 99_999, valueLength, 1), 1, 1);
+        try (Reservation reservation = claimKeys(quota, digits);
+                LoadRunner runner = new LoadRunner(store::connect, 1, clock, reservation)) {
             assertEquals(
                     List.of(PhaseResult.OUT_OF_SPACE),
                     runner.measure(puts, PhaseListener.NONE).invalid());
@@ -173,9 +173,9 @@ class TerritoryTest {
 
     @Test
     void shouldRemoveAWriteThatWasStillUnderWay() {
-        try (Territory territory = claim(false, 0)) {
-            store.put(territory.prefix() + "00002", "");
-            store.putLate(territory.prefix() + "00001");
+        try (Reservation reservation = claim(false, 0)) {
+            store.put(reservation.prefix() + "00002", "");
+            store.putLate(reservation.prefix() + "00001");
         }
         assertEquals(List.of(), keys());
     }
@@ -184,7 +184,7 @@ class TerritoryTest {
     void shouldNotForgetTheLeasesOfAKilledRun() {
         store.grant(claim(false, 0).lease(0), 3600).join();
         assertThrows(BenchException.class, () -> claim(false, 0));
-        Sweep.clean(store, "p/run/");
+        Cleanup.clean(store, "p/run/");
         assertEquals(List.of(), store.leases());
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
  * The state that the commands of one run share: the context, the global flag values, and the connections, which open on
  * first use. A run is one command, or all commands of a shell.
  */
-public final class Session implements AutoCloseable {
+public final class CommandRunner implements AutoCloseable {
     private final CliContext context;
     private final Map<String, String> globals;
     private final Map<List<Object>, Connection> connections = new HashMap<>();
@@ -21,7 +21,7 @@ public final class Session implements AutoCloseable {
     private boolean shell;
 
     /** {@code globals}: flag values from the environment and from the shell's own command line. */
-    public Session(CliContext context, Map<String, String> globals) {
+    public CommandRunner(CliContext context, Map<String, String> globals) {
         this.context = context;
         this.globals = globals;
         this.lines = prompt -> context.console().readLine();

@@ -2,15 +2,15 @@ package io.stele.perf.answer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.perf.guard.Territory;
+import io.stele.perf.guard.Reservation;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Clock;
 import io.stele.perf.load.Completion;
 import io.stele.perf.load.ErrorTally;
 import io.stele.perf.load.Histograms;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.PhaseResult;
-import io.stele.perf.load.Session;
 import io.stele.perf.load.Store;
 import io.stele.perf.load.Target;
 import io.stele.perf.workload.Workload;
@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.HdrHistogram.Recorder;
 
 /** A workload's leases. Each has a key and is renewed three times per TTL, at evenly spread times. */
-final class LeaseKeeper implements AutoCloseable {
+final class WorkloadLeases implements AutoCloseable {
     static final String SHAPE = "lease-\\d+";
 
     private static final int RENEWALS_PER_TTL = 3;
@@ -31,8 +31,8 @@ final class LeaseKeeper implements AutoCloseable {
 
     private final Workload.Leases leases;
     private final Store store;
-    private final Session session;
-    private final Territory territory;
+    private final LoadClient loadClient;
+    private final Reservation reservation;
     private final Clock clock;
     private final long beginNs;
     private final Clock.Repetition ticks;
@@ -45,12 +45,12 @@ final class LeaseKeeper implements AutoCloseable {
     private volatile int grantedCount;
     private long turn;
 
-    LeaseKeeper(Workload.Leases leases, Target target, Territory territory, Clock clock) {
+    WorkloadLeases(Workload.Leases leases, Target target, Reservation reservation, Clock clock) {
         this.leases = leases;
-        this.territory = territory;
+        this.reservation = reservation;
         this.clock = clock;
         store = target.store();
-        session = target.connect();
+        loadClient = target.connect();
         beginNs = clock.nanoTime();
         ticks = clock.every(TICK_NS, this::renewDue);
     }
@@ -68,12 +68,12 @@ final class LeaseKeeper implements AutoCloseable {
     }
 
     private CompletableFuture<Long> grant(int number) {
-        byte[] key = (territory.prefix() + "lease-" + number).getBytes(UTF_8);
-        return store.grant(territory.lease(number), leases.ttlSeconds()).thenCompose(granted -> {
+        byte[] key = (reservation.prefix() + "lease-" + number).getBytes(UTF_8);
+        return store.grant(reservation.lease(number), leases.ttlSeconds()).thenCompose(granted -> {
             CompletableFuture<Long> created = new CompletableFuture<>();
-            session.create(
+            loadClient.create(
                     key,
-                    territory.lease(number),
+                    reservation.lease(number),
                     Completion.of(
                             created::complete, reason -> created.completeExceptionally(new BenchException(reason))));
             return created.orTimeout(Phase.TIMEOUT_NS, TimeUnit.NANOSECONDS);
@@ -85,8 +85,8 @@ final class LeaseKeeper implements AutoCloseable {
         for (long due = (long) (rounds * leases.count()); turn < due; turn++) {
             int number = (int) (turn % leases.count());
             if (number < grantedCount && unanswered.putIfAbsent(number, clock.nanoTime()) == null) {
-                session.keepAlive(
-                        territory.lease(number),
+                loadClient.keepAlive(
+                        reservation.lease(number),
                         Completion.of(
                                 alive -> end(number, alive > 0 ? null : "the lease has expired"),
                                 reason -> end(number, reason)));
@@ -127,7 +127,7 @@ final class LeaseKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        try (session) {
+        try (loadClient) {
             ticks.close();
         }
     }

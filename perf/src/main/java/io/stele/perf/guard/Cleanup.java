@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /** Removes the keys and leases that a {@link Marker} names, in requests of a bounded size. */
-public final class Sweep {
+public final class Cleanup {
     private static final int PAGE_KEYS_MAX = 10_000;
     private static final int REVOCATIONS_MAX = 256;
 
-    private Sweep() {}
+    private Cleanup() {}
 
     /** Removes what runs have left at or below a prefix, and returns their prefixes. */
     public static List<String> clean(Store store, String parent) {

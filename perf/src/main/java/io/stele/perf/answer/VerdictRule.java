@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Does the cluster carry the load? */
-public final class Judge {
+public final class VerdictRule {
     private static final String CLOSED_LOOP =
             "a closed loop sends nothing while it waits, so its percentiles hide how many requests a stall would"
                     + " have delayed; set a rate to count them";
 
-    private Judge() {}
+    private VerdictRule() {}
 
     /** Failed requests fail a run even if it is invalid. Otherwise an invalid run neither passes nor fails. */
     public static Verdict of(PhaseResult result, List<Threshold> thresholds) {

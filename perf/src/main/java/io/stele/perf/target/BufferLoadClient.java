@@ -9,10 +9,10 @@ import io.stele.client.GetOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.perf.load.Completion;
-import io.stele.perf.load.ForwardingSession;
+import io.stele.perf.load.ForwardingClient;
+import io.stele.perf.load.LoadClient;
 import io.stele.perf.load.Operation;
 import io.stele.perf.load.Reason;
-import io.stele.perf.load.Session;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The buffer API of the Java client, with a thread that polls. The lock lets the pacer of an open loop send as well.
  * Leases and watches use the futures.
  */
-final class BufferSession implements ForwardingSession, BufferClient.Handler {
+final class BufferLoadClient implements ForwardingClient, BufferClient.Handler {
     private static final int POLLED_MAX = 64;
     private static final long WAIT_MS = 20;
 
@@ -32,7 +32,7 @@ final class BufferSession implements ForwardingSession, BufferClient.Handler {
 
     private record Call(Operation operation, int valueLength, Completion completion, Encoder encoder) {}
 
-    private final Session futures;
+    private final LoadClient futures;
     private final BufferClient client;
     private final UnsafeBuffer keyView = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer valueView = new UnsafeBuffer(0, 0);
@@ -44,8 +44,8 @@ final class BufferSession implements ForwardingSession, BufferClient.Handler {
     private long nextToken;
     private volatile boolean isClosed;
 
-    BufferSession(SteleClient owner) {
-        futures = new SteleSession(owner);
+    BufferLoadClient(SteleClient owner) {
+        futures = new SteleLoadClient(owner);
         client = owner.newBufferClient();
         Thread poller = new Thread(this::poll, "bench-poller");
         poller.setDaemon(true);
@@ -53,7 +53,7 @@ final class BufferSession implements ForwardingSession, BufferClient.Handler {
     }
 
     @Override
-    public Session next() {
+    public LoadClient next() {
         return futures;
     }
 
@@ -72,7 +72,7 @@ final class BufferSession implements ForwardingSession, BufferClient.Handler {
                 Operation.GET,
                 0,
                 completion,
-                request -> request.get(key(key), 0, key.length, SteleSession.reading(serializable)));
+                request -> request.get(key(key), 0, key.length, SteleLoadClient.reading(serializable)));
     }
 
     @Override
@@ -96,7 +96,7 @@ final class BufferSession implements ForwardingSession, BufferClient.Handler {
     @Override
     public void list(byte[] from, byte[] to, long limit, boolean serializable, Completion completion) {
         GetOptions options =
-                SteleSession.reading(serializable).withRange(Bytes.of(to)).withLimit(limit);
+                SteleLoadClient.reading(serializable).withRange(Bytes.of(to)).withLimit(limit);
         send(Operation.LIST, 0, completion, request -> request.get(key(from), 0, from.length, options));
     }
 

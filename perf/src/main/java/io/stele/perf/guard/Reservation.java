@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * <p>A prefix must be empty, or hold the {@link Marker} of a run with keys of the same shape. Keys that such a run has
  * kept stay. Otherwise the run that came last removes them, which also clears up after one that was killed.
  */
-public final class Territory implements Permit, AutoCloseable {
+public final class Reservation implements Permit, AutoCloseable {
     public static final String WHOLE_STORE_FLAG = "--whole-store";
 
     private static final int MOVES_MAX = 20;
@@ -27,7 +27,7 @@ public final class Territory implements Permit, AutoCloseable {
     private final Consumer<String> notes;
     private boolean isKept;
 
-    private Territory(
+    private Reservation(
             Store store, String prefix, Marker marker, QuotaBudget budget, Clock clock, Consumer<String> notes) {
         this.store = store;
         this.prefix = prefix;
@@ -38,7 +38,7 @@ public final class Territory implements Permit, AutoCloseable {
     }
 
     /** Checks the quota and the prefix, and writes nothing if either forbids the run. */
-    public static Territory claim(Target target, Claim wanted, Clock clock, Consumer<String> notes) {
+    public static Reservation claim(Target target, Claim wanted, Clock clock, Consumer<String> notes) {
         QuotaBudget budget = new QuotaBudget(target, wanted, clock.nanoTime(), notes);
         budget.require(wanted.bytes());
         Marker marker = Marker.of(wanted);
@@ -50,11 +50,11 @@ public final class Territory implements Permit, AutoCloseable {
             }
             claim = claim.moved();
         }
-        return new Territory(target.store(), claim.prefix(), marker, budget, clock, notes);
+        return new Reservation(target.store(), claim.prefix(), marker, budget, clock, notes);
     }
 
     private static boolean take(Store store, Claim claim, Marker own) {
-        String end = Sweep.end(claim.prefix());
+        String end = Cleanup.end(claim.prefix());
         if (store.keys(claim.prefix(), end, 1).isEmpty()) { // the comparison would read every key of a full prefix
             store.putIfEmpty(claim.prefix(), end, own.text());
         }
@@ -115,14 +115,14 @@ public final class Territory implements Permit, AutoCloseable {
         String advice = "stele-bench clean " + prefix + " removes what the run has left";
         try (refreshes) {
             Marker found = Marker.read(store, prefix).orElse(marker);
-            Sweep.revokeLeases(store, marker);
+            Cleanup.revokeLeases(store, marker);
             if (isKept) {
                 store.put(prefix, new Marker(true, marker.run(), 0, marker.shape()).text());
                 notes.accept("the keys stay for later runs; " + advice);
             } else if (found.equals(marker)) {
-                Sweep.deleteKeys(store, prefix, marker);
+                Cleanup.deleteKeys(store, prefix, marker);
                 // A read can overtake the writes that a run has given up, but those deletions have queued behind them.
-                Sweep.remove(store, prefix, marker);
+                Cleanup.remove(store, prefix, marker);
             }
         } catch (BenchException e) {
             throw new BenchException("cannot clean up: " + e.getMessage() + "; " + advice, e);
