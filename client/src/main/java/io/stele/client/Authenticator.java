@@ -3,6 +3,7 @@ package io.stele.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.codec.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -70,14 +71,14 @@ final class Authenticator {
 
     /** Whether a request that carried this token and got this error may succeed with a new token. */
     boolean canRecover(Token sent, String error) {
-        boolean suggestsNoToken =
-                error.equals(ApiError.USER_NAME_EMPTY.text()) || error.equals(ApiError.PERMISSION_DENIED.text());
+        ApiError known = ErrorTexts.etcdError(error);
+        boolean suggestsNoToken = known == ApiError.USER_NAME_EMPTY || known == ApiError.PERMISSION_DENIED;
         return hasCredentials() && (suggestsNoToken ? sent.text.isEmpty() : ApiError.needsNewToken(error));
     }
 
     /** Whether the error is about the caller's identity or permissions, so that another member would give it too. */
     static boolean isDenial(String error) {
-        return ApiError.needsNewToken(error) || error.equals(ApiError.PERMISSION_DENIED.text());
+        return ApiError.needsNewToken(error) || ErrorTexts.etcdError(error) == ApiError.PERMISSION_DENIED;
     }
 
     /**
@@ -101,7 +102,7 @@ final class Authenticator {
 
     private void finish(CompletableFuture<Void> started, String text, Throwable failure) {
         SteleException error = failure == null ? null : asSteleException(failure);
-        boolean isUsable = error == null || ApiError.AUTH_NOT_ENABLED.text().equals(error.getMessage());
+        boolean isUsable = error == null || error.reason() == SteleException.Reason.AUTH_NOT_ENABLED;
         synchronized (this) {
             if (isUsable) {
                 token = new Token(error == null ? text : "");

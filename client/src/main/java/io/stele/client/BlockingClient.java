@@ -61,9 +61,7 @@ public final class BlockingClient {
         if (!(failure instanceof SteleException e)) {
             return failure;
         }
-        SteleException copy = e.isOutcomeUnknown()
-                ? new UnknownOutcomeException(e.code(), e.getMessage())
-                : new SteleException(e.code(), e.outcome(), e.getMessage());
+        SteleException copy = SteleException.of(e.code(), e.reason(), e.outcome(), e.getMessage());
         copy.initCause(e.getCause());
         return copy;
     }

@@ -175,7 +175,7 @@ public final class BufferClient {
         public void onReply(Request request, DirectBuffer buffer, int offset, int length, boolean isLast) {
             if (!request.isWrite && endedBytes > endedBytesMax) { // a read's length says nothing about its reply's
                 request.restart();
-                request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, UNPOLLED);
+                request.refuse(ErrorCode.RESOURCE_EXHAUSTED, SteleException.Reason.TOO_MANY_RESULTS, UNPOLLED);
                 return;
             }
             request.keep(buffer, offset, length);

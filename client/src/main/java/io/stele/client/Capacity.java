@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.SteleException.Reason;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -50,9 +51,13 @@ final class Capacity {
         return used.get() % ONE;
     }
 
-    /** Names the limit that refuses requests. */
-    String shortage() {
-        return bytes() >= bytesMax
+    /** The limit that refuses requests. */
+    Reason shortage() {
+        return bytes() >= bytesMax ? Reason.TOO_MANY_BYTES_IN_FLIGHT : Reason.TOO_MANY_IN_FLIGHT;
+    }
+
+    String describe(Reason shortage) {
+        return shortage == Reason.TOO_MANY_BYTES_IN_FLIGHT
                 ? "too many bytes in flight: inFlightBytesMax is " + bytesMax
                 : "too many requests in flight";
     }

@@ -1,7 +1,9 @@
 package io.stele.client;
 
+import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.ErrorCode;
@@ -60,8 +62,10 @@ final class Dispatcher {
                 && !isClosed
                 && !request.hasPriority
                 && (context.failFast || (mayBlock() && !queue.awaitBacklog(request.deadlineNs)))) {
-            request.fail(
-                    ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests wait for their callbacks");
+            request.refuse(
+                    ErrorCode.RESOURCE_EXHAUSTED,
+                    Reason.TOO_MANY_RESULTS,
+                    "too many requests wait for their callbacks");
             return;
         }
         if ((backlog.isEmpty() || request.hasPriority) && dispatch(request)) {
@@ -72,7 +76,7 @@ final class Dispatcher {
         if (mayRefuse && context.failFast) {
             refuse(request);
         } else if (mayRefuse && !request.hasPriority && !mayBlock() && backlog.isFull()) {
-            request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, Backlog.FULL);
+            request.refuse(ErrorCode.RESOURCE_EXHAUSTED, Reason.BACKLOG_FULL, Backlog.FULL);
         } else {
             if (!mayBlock()) {
                 request.shrink();
@@ -213,16 +217,18 @@ final class Dispatcher {
     }
 
     void refuse(Request request) {
-        request.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, capacity.shortage());
+        Reason shortage = capacity.shortage();
+        request.refuse(ErrorCode.RESOURCE_EXHAUSTED, shortage, capacity.describe(shortage));
     }
 
     /** Fails a request that is on no connection. */
     void giveUp(Request request) {
         if (isClosed) {
             request.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, SteleClient.CLOSED);
+        } else if (isConnected()) {
+            request.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, NO_LEADER);
         } else {
-            request.fail(
-                    ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, isConnected() ? NO_LEADER : client.cannotConnect());
+            request.refuse(ErrorCode.UNAVAILABLE, Reason.CANNOT_CONNECT, client.cannotConnect());
         }
     }
 
@@ -389,9 +395,9 @@ final class Dispatcher {
             }
             return again;
         }
-        boolean needsOtherMember = context.isCluster() && text.equals(ApiError.NOT_FOR_LEARNER.text());
-        boolean isTransient =
-                code == ErrorCode.UNAVAILABLE || needsOtherMember || text.equals(ApiError.TOO_MANY_REQUESTS.text());
+        ApiError error = ErrorTexts.etcdError(text);
+        boolean needsOtherMember = context.isCluster() && error == ApiError.NOT_FOR_LEARNER;
+        boolean isTransient = code == ErrorCode.UNAVAILABLE || needsOtherMember || error == ApiError.TOO_MANY_REQUESTS;
         if (!isTransient || !(outcome == Outcome.NOT_APPLIED || request.isRepeatable())) {
             return false;
         }
@@ -454,7 +460,7 @@ final class Dispatcher {
 
     void failWaiting(Request request, SteleException cause) {
         if (waiting.remove(request)) {
-            request.fail(cause.code(), Outcome.NOT_APPLIED, cause.getMessage());
+            request.refuse(cause.code(), cause.reason(), cause.getMessage());
         }
     }
 

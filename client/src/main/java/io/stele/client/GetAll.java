@@ -1,7 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.SteleException.Reason;
 import io.stele.client.internal.Unblocked;
-import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,14 +89,15 @@ final class GetAll {
     /** Returns whether the read has ended. */
     private boolean onFailure(Throwable failure, int count) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        boolean isTooMany = ApiError.TOO_MANY_OPERATIONS.text().equals(cause.getMessage());
-        if (count > 1 && (isTooMany || ApiError.REQUEST_TOO_LARGE.text().equals(cause.getMessage()))) {
+        Reason reason = cause instanceof SteleException e ? e.reason() : Reason.OTHER;
+        boolean isTooMany = reason == Reason.TOO_MANY_OPERATIONS;
+        if (count > 1 && (isTooMany || reason == Reason.REQUEST_TOO_LARGE)) {
             if (isTooMany) {
                 client.txnOpsMax.accumulateAndGet(count / 2, Math::min);
             }
             return Unblocked.call(() -> attempt(count / 2)).isDone();
         }
-        if (options.revision() <= 0 && ApiError.COMPACTED.text().equals(cause.getMessage())) {
+        if (options.revision() <= 0 && reason == Reason.COMPACTED) {
             return Unblocked.call(() -> attempt(count)).isDone();
         }
         return result.completeExceptionally(cause);

@@ -3,6 +3,7 @@ package io.stele.client;
 import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageTable;
 import io.stele.transport.ReplySplitter;
@@ -401,15 +402,22 @@ final class Request implements ReplyHandler {
         fail(use(), code, outcome, text);
     }
 
+    /** Fails a request that this client has not sent. */
+    void refuse(ErrorCode code, SteleException.Reason reason, String text) {
+        fail(use(), code, reason, Outcome.NOT_APPLIED, text);
+    }
+
     /** Does nothing if that use has ended, so a thread that no longer owns the request may call it. */
     void fail(int expectedUse, ErrorCode code, Outcome outcome, String text) {
+        fail(expectedUse, code, SteleException.Reason.ofServerError(text), outcome, text);
+    }
+
+    private void fail(int expectedUse, ErrorCode code, SteleException.Reason reason, Outcome outcome, String text) {
         Outcome known = isWrite ? outcome : Outcome.NOT_APPLIED;
         if (isUncertain && known == Outcome.NOT_APPLIED && !isConclusive(code, text)) {
             known = Outcome.UNKNOWN; // refusing this attempt says nothing about the earlier one
         }
-        SteleException cause = known == Outcome.UNKNOWN
-                ? new UnknownOutcomeException(code, text)
-                : new SteleException(code, known, text);
+        SteleException cause = SteleException.of(code, reason, known, text);
         if (!end(expectedUse, true, isFence ? code != ErrorCode.NOT_FOUND : known == Outcome.UNKNOWN)) {
             return;
         }
@@ -439,13 +447,14 @@ final class Request implements ReplyHandler {
 
     /** Whether this error would also have met any earlier attempt, or proves that none was applied. */
     private boolean isConclusive(ErrorCode code, String text) {
+        ApiError error = ErrorTexts.etcdError(text);
         return dedupSession != null
-                && !text.equals(ApiError.NOT_FOR_LEARNER.text()) // specific to the member, not to the write
-                && !text.equals(ApiError.NOT_LEADER.text())
+                && error != ApiError.NOT_FOR_LEARNER // specific to the member, not to the write
+                && error != ApiError.NOT_LEADER
                 && !ApiError.needsNewToken(text)
-                && !text.equals(ApiError.AUTH_FAILED.text())
-                && !text.equals(ApiError.TOO_MANY_OPERATIONS.text()) // limits can differ between members
-                && !text.equals(ApiError.REQUEST_TOO_LARGE.text())
+                && error != ApiError.AUTH_FAILED
+                && error != ApiError.TOO_MANY_OPERATIONS // limits can differ between members
+                && error != ApiError.REQUEST_TOO_LARGE
                 && (code == ErrorCode.INVALID_ARGUMENT
                         || code == ErrorCode.NOT_FOUND
                         || code == ErrorCode.ALREADY_EXISTS

@@ -178,12 +178,17 @@ public final class SteleClient implements ClientView, AutoCloseable {
             int waitCount = 0;
             while (!isFirstOpen(context.connectTimeoutNs)) {
                 if (++waitCount >= endpoints.count()) { // the count grows as names are resolved
-                    throw new SteleException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, cannotConnect());
+                    throw new SteleException(
+                            ErrorCode.UNAVAILABLE,
+                            SteleException.Reason.CANNOT_CONNECT,
+                            Outcome.NOT_APPLIED,
+                            cannotConnect());
                 }
             }
         } catch (ExecutionException e) {
             throw new SteleException(
                     hasTlsFailed ? ErrorCode.UNAUTHENTICATED : ErrorCode.UNAVAILABLE,
+                    SteleException.Reason.CANNOT_CONNECT,
                     Outcome.NOT_APPLIED,
                     e.getCause().getMessage());
         } catch (InterruptedException e) {

@@ -1,9 +1,14 @@
 package io.stele.client;
 
 import io.stele.transport.ApiError;
+import io.stele.transport.ErrorTexts;
 import io.stele.transport.codec.ErrorCode;
+import java.util.Objects;
 
-/** A request failed. If the server rejected it, the message is the server's error text. */
+/**
+ * A request failed. If the server rejected it, the message is the server's error text. Decide by {@link #status},
+ * {@link #reason} and {@link #outcome}: a later release may reword a message.
+ */
 public class SteleException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -33,21 +38,103 @@ public class SteleException extends RuntimeException {
         }
     }
 
+    /**
+     * Tells apart the failures that share a {@link Status} but need different handling. Later releases may add reasons.
+     *
+     * @since 0.8.0
+     */
+    public enum Reason {
+        /** No reason below applies. */
+        OTHER,
+        /** The client has no connection, and could not open one in time. */
+        CANNOT_CONNECT,
+        /** The client has its maximum of requests in flight. */
+        TOO_MANY_IN_FLIGHT,
+        /** The client has its maximum of bytes in flight. */
+        TOO_MANY_BYTES_IN_FLIGHT,
+        /** The requests that wait in the client for capacity take too much of the heap. */
+        BACKLOG_FULL,
+        /** Too many results wait for the application: for their callbacks, or to be polled. */
+        TOO_MANY_RESULTS,
+        /** The server is overloaded, or the user is over a rate limit. */
+        TOO_MANY_REQUESTS,
+        /** The request is longer than the server accepts. */
+        REQUEST_TOO_LARGE,
+        /** The transaction has more operations than the server accepts. */
+        TOO_MANY_OPERATIONS,
+        /** The revision has been compacted. */
+        COMPACTED,
+        /** The cluster has not reached the revision. */
+        FUTURE_REVISION,
+        /** The database is over its quota, or the disks are full. */
+        NO_SPACE,
+        /** Authentication is not enabled, so there is no login. */
+        AUTH_NOT_ENABLED;
+
+        /** Whether the client or the server had too much to do, so that the same request can succeed later. */
+        public boolean isOverload() {
+            return this == TOO_MANY_IN_FLIGHT
+                    || this == TOO_MANY_BYTES_IN_FLIGHT
+                    || this == BACKLOG_FULL
+                    || this == TOO_MANY_RESULTS
+                    || this == TOO_MANY_REQUESTS;
+        }
+
+        /** The reason of one of etcd's errors, which its text identifies. */
+        static Reason ofServerError(String text) {
+            ApiError error = ErrorTexts.etcdError(text);
+            if (error == null) {
+                return OTHER;
+            }
+            return switch (error) {
+                case TOO_MANY_REQUESTS -> TOO_MANY_REQUESTS;
+                case REQUEST_TOO_LARGE -> REQUEST_TOO_LARGE;
+                case TOO_MANY_OPERATIONS -> TOO_MANY_OPERATIONS;
+                case COMPACTED -> COMPACTED;
+                case FUTURE_REVISION -> FUTURE_REVISION;
+                case NO_SPACE -> NO_SPACE;
+                case AUTH_NOT_ENABLED -> AUTH_NOT_ENABLED;
+                default -> OTHER;
+            };
+        }
+    }
+
     private final ErrorCode code;
     private final Outcome outcome;
 
+    /** Null in an exception that a release before 0.8.0 has serialized. */
+    private final Reason reason;
+
+    /** The reason is that of etcd's error with this message, or {@link Reason#OTHER}. */
     public SteleException(ErrorCode code, Outcome outcome, String message) {
+        this(code, Reason.ofServerError(message), outcome, message);
+    }
+
+    SteleException(ErrorCode code, Reason reason, Outcome outcome, String message) {
         super(message);
         this.code = code;
+        this.reason = Objects.requireNonNull(reason);
         this.outcome = outcome;
     }
 
     /** Creates a failure as the client does, for an application's tests. */
     public static SteleException of(Status status, Outcome outcome, String message) {
-        ErrorCode code = ErrorCode.valueOf(status.name());
+        return of(status, Reason.ofServerError(message), outcome, message);
+    }
+
+    /**
+     * Creates a failure with a reason as the client does, for an application's tests.
+     *
+     * @since 0.8.0
+     */
+    public static SteleException of(Status status, Reason reason, Outcome outcome, String message) {
+        return of(ErrorCode.valueOf(status.name()), reason, outcome, message);
+    }
+
+    static SteleException of(ErrorCode code, Reason reason, Outcome outcome, String message) {
         return outcome == Outcome.UNKNOWN
-                ? new UnknownOutcomeException(code, message)
-                : new SteleException(code, outcome, message);
+                ? new UnknownOutcomeException(code, reason, message)
+                : new SteleException(code, reason, outcome, message);
     }
 
     public Status status() {
@@ -57,6 +144,15 @@ public class SteleException extends RuntimeException {
     /** The {@link #status} in the protocol's type. */
     public ErrorCode code() {
         return code;
+    }
+
+    /**
+     * Why the request failed, where the {@link #status} does not say enough. Never null.
+     *
+     * @since 0.8.0
+     */
+    public Reason reason() {
+        return reason == null ? Reason.ofServerError(getMessage()) : reason;
     }
 
     /** Returns whether a failed write took effect. */
@@ -73,6 +169,6 @@ public class SteleException extends RuntimeException {
         return code == ErrorCode.UNAVAILABLE
                 || code == ErrorCode.DEADLINE_EXCEEDED
                 || code == ErrorCode.RESOURCE_EXHAUSTED
-                || ApiError.TOO_MANY_REQUESTS.text().equals(getMessage());
+                || reason().isOverload();
     }
 }

@@ -9,4 +9,8 @@ public final class UnknownOutcomeException extends SteleException {
     public UnknownOutcomeException(ErrorCode code, String message) {
         super(code, Outcome.UNKNOWN, message);
     }
+
+    UnknownOutcomeException(ErrorCode code, Reason reason, String message) {
+        super(code, reason, Outcome.UNKNOWN, message);
+    }
 }

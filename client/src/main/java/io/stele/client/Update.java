@@ -198,7 +198,7 @@ final class Update<R> {
         // That a transaction was applied does not say whether its comparison held.
         result.completeExceptionally(
                 cause instanceof SteleException e && e.outcome() == Outcome.APPLIED
-                        ? new UnknownOutcomeException(e.code(), e.getMessage())
+                        ? new UnknownOutcomeException(e.code(), e.reason(), e.getMessage())
                         : cause);
     }
 

@@ -3,7 +3,7 @@ package io.stele.client.recipes;
 import io.stele.client.ClientView;
 import io.stele.client.Outcome;
 import io.stele.client.SteleException;
-import io.stele.transport.ApiError;
+import io.stele.client.SteleException.Reason;
 import io.stele.transport.codec.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,14 +39,14 @@ final class Failures {
                 && (e.code() == ErrorCode.UNAVAILABLE
                         || e.code() == ErrorCode.DEADLINE_EXCEEDED
                         || e.code() == ErrorCode.ABORTED
-                        || (e.isTransient() && String.valueOf(e.getMessage()).contains("too many requests")));
+                        || e.reason().isOverload());
     }
 
     /** Whether the request was refused for its length or its number of operations. */
     static boolean isTooLarge(Throwable failure) {
-        return !isOutcomeUnknown(failure)
-                && (message(failure).startsWith(ApiError.REQUEST_TOO_LARGE.text())
-                        || message(failure).startsWith(ApiError.TOO_MANY_OPERATIONS.text()));
+        return cause(failure) instanceof SteleException e
+                && !e.isOutcomeUnknown()
+                && (e.reason() == Reason.REQUEST_TOO_LARGE || e.reason() == Reason.TOO_MANY_OPERATIONS);
     }
 
     static boolean isOutcomeUnknown(Throwable failure) {

@@ -49,10 +49,12 @@ public enum ApiError {
     /** The result of an {@code auth enable} log entry at feature level 1. Sessions store this text: keep it. */
     AUTH_NOT_ENFORCED(
             ErrorCode.UNIMPLEMENTED,
+            Prefix.STELE_AS_ETCD,
             "authentication cannot be enabled: users and roles are kept, but this version does not check requests"),
     /** Stele's own: etcd always listens for peers. */
     NO_PEER_PORT(
             ErrorCode.FAILED_PRECONDITION,
+            Prefix.STELE_AS_ETCD,
             "this member has no peer listener: restart it with --listen-peer-urls, then run member update"),
     PERMISSION_DENIED(ErrorCode.PERMISSION_DENIED, "permission denied"),
     INVALID_AUTH_TOKEN(ErrorCode.UNAUTHENTICATED, "invalid auth token"),
@@ -68,50 +70,76 @@ public enum ApiError {
     DOWNGRADE_VERSION_INVALID(ErrorCode.INVALID_ARGUMENT, "invalid downgrade target version"),
     DOWNGRADE_IN_PROGRESS(ErrorCode.FAILED_PRECONDITION, "cluster has a downgrade job in progress"),
     /** These three are Stele's own: etcd has no sessions for writes. */
-    SESSION_NOT_FOUND(ErrorCode.ABORTED, "session for writes exactly once not found"),
-    SEQUENCE_OVERTAKEN(ErrorCode.ABORTED, "sequence of the session is over"),
-    REPLY_LOST(ErrorCode.ABORTED, "carried out before, but the reply was too long to be remembered"),
+    SESSION_NOT_FOUND(ErrorCode.ABORTED, Prefix.STELE_AS_ETCD, "session for writes exactly once not found"),
+    SEQUENCE_OVERTAKEN(ErrorCode.ABORTED, Prefix.STELE_AS_ETCD, "sequence of the session is over"),
+    REPLY_LOST(
+            ErrorCode.ABORTED, Prefix.STELE_AS_ETCD, "carried out before, but the reply was too long to be remembered"),
     /** The gateway's timeout for a write that found no leader, and so has had no effect. */
-    NOT_PROPOSED(ErrorCode.DEADLINE_EXCEEDED, "", "context deadline exceeded"),
+    NOT_PROPOSED(ErrorCode.DEADLINE_EXCEEDED, Prefix.GO, "context deadline exceeded"),
     CANCELLED(ErrorCode.CANCELLED, "request canceled"),
     UNIMPLEMENTED(ErrorCode.UNIMPLEMENTED, "unknown method"),
     AUTH_FAILED(ErrorCode.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),
     AUTH_OLD_REVISION(ErrorCode.INVALID_ARGUMENT, "revision of auth store is old"),
-    NO_PASSWORD_USER(ErrorCode.UNKNOWN, "auth: ", "authentication failed, password was given for no password user"),
-    JWT_VERIFY_ONLY(ErrorCode.UNKNOWN, "auth: ", "token signing attempted with verify-only key"),
+    NO_PASSWORD_USER(
+            ErrorCode.UNKNOWN, Prefix.ETCD_AUTH, "authentication failed, password was given for no password user"),
+    JWT_VERIFY_ONLY(ErrorCode.UNKNOWN, Prefix.ETCD_AUTH, "token signing attempted with verify-only key"),
 
-    LOGIN_THROTTLED(ErrorCode.RESOURCE_EXHAUSTED, "stele: ", "too many failed logins from this address; retry later"),
+    LOGIN_THROTTLED(
+            ErrorCode.RESOURCE_EXHAUSTED, Prefix.STELE, "too many failed logins from this address; retry later"),
     /** Sent with a detail that names the members to upgrade. */
     FEATURE_LEVEL_TOO_LOW(
-            ErrorCode.FAILED_PRECONDITION, "stele: ", "the cluster's feature level is too low for this request"),
-    NOT_ON_PEER_PORT(ErrorCode.PERMISSION_DENIED, "stele: ", "this is a peer port; send requests to a client URL"),
+            ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "the cluster's feature level is too low for this request"),
+    NOT_ON_PEER_PORT(ErrorCode.PERMISSION_DENIED, Prefix.STELE, "this is a peer port; send requests to a client URL"),
     DOWNGRADE_UNSUPPORTED(
             ErrorCode.UNIMPLEMENTED,
-            "stele: ",
+            Prefix.STELE,
             "downgrade is not supported; to keep a rollback possible, upgrade with --feature-level-max"),
-    INDEX_FORMAT_UNKNOWN(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid index definition: unknown format"),
+    INDEX_FORMAT_UNKNOWN(ErrorCode.INVALID_ARGUMENT, Prefix.STELE, "invalid index definition: unknown format"),
     /** This one and the following are sent with a detail that names the cause. */
-    RESPONSE_ABORTED(ErrorCode.UNAVAILABLE, "stele: ", "the response was aborted"),
-    SELECTOR_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid label selector"),
-    INDEX_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid index definition"),
-    INDEX_EXISTS(ErrorCode.ALREADY_EXISTS, "stele: ", "index already exists"),
-    INDEX_OVERLAPS(ErrorCode.FAILED_PRECONDITION, "stele: ", "the prefix overlaps that of another index"),
-    TOO_MANY_INDEXES(ErrorCode.FAILED_PRECONDITION, "stele: ", "too many indexes"),
-    INDEX_NOT_FOUND(ErrorCode.NOT_FOUND, "stele: ", "index not found"),
-    RANGE_NOT_INDEXED(ErrorCode.FAILED_PRECONDITION, "stele: ", "no index covers the key range"),
+    RESPONSE_ABORTED(ErrorCode.UNAVAILABLE, Prefix.STELE, "the response was aborted"),
+    SELECTOR_INVALID(ErrorCode.INVALID_ARGUMENT, Prefix.STELE, "invalid label selector"),
+    INDEX_INVALID(ErrorCode.INVALID_ARGUMENT, Prefix.STELE, "invalid index definition"),
+    INDEX_EXISTS(ErrorCode.ALREADY_EXISTS, Prefix.STELE, "index already exists"),
+    INDEX_OVERLAPS(ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "the prefix overlaps that of another index"),
+    TOO_MANY_INDEXES(ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "too many indexes"),
+    INDEX_NOT_FOUND(ErrorCode.NOT_FOUND, Prefix.STELE, "index not found"),
+    RANGE_NOT_INDEXED(ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "no index covers the key range"),
     /** The reason of a cancelled selector watch. */
-    INDEX_DROPPED(ErrorCode.FAILED_PRECONDITION, "stele: ", "the index was dropped");
+    INDEX_DROPPED(ErrorCode.FAILED_PRECONDITION, Prefix.STELE, "the index was dropped");
 
     private final ErrorCode code;
     private final String text;
+    private final boolean isFromEtcd;
 
     ApiError(ErrorCode code, String text) {
-        this(code, "etcdserver: ", text);
+        this(code, Prefix.ETCD, text);
     }
 
-    ApiError(ErrorCode code, String prefix, String text) {
+    ApiError(ErrorCode code, Prefix prefix, String text) {
         this.code = code;
-        this.text = prefix + text;
+        this.text = prefix.text + text;
+        isFromEtcd = prefix != Prefix.STELE && prefix != Prefix.STELE_AS_ETCD;
+    }
+
+    /** Says whose error it is. */
+    private enum Prefix {
+        ETCD("etcdserver: "),
+        ETCD_AUTH("auth: "),
+        GO(""),
+        STELE("stele: "),
+        /** Stele's own errors of the first releases. */
+        STELE_AS_ETCD("etcdserver: ");
+
+        private final String text;
+
+        Prefix(String text) {
+            this.text = text;
+        }
+    }
+
+    /** Whether the text is etcd's, and so identifies the error. */
+    boolean isFromEtcd() {
+        return isFromEtcd;
     }
 
     public ErrorCode code() {
@@ -129,9 +157,8 @@ public enum ApiError {
 
     /** Whether a client that has a password should authenticate again and retry after an error with this text. */
     public static boolean needsNewToken(String errorText) {
-        return INVALID_AUTH_TOKEN.text.equals(errorText)
-                || AUTH_OLD_REVISION.text.equals(errorText)
-                || USER_NAME_EMPTY.text.equals(errorText);
+        ApiError error = ErrorTexts.etcdError(errorText);
+        return error == INVALID_AUTH_TOKEN || error == AUTH_OLD_REVISION || error == USER_NAME_EMPTY;
     }
 
     /** Whether the request may have been applied, or may still be. */

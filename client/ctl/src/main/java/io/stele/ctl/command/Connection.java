@@ -88,7 +88,7 @@ public final class Connection implements AutoCloseable {
             } catch (IllegalArgumentException e) {
                 throw new CliException(CliException.ERROR, Octets.utf8(e.getMessage()));
             } catch (SteleException e) {
-                if (e.code() != ErrorCode.UNAVAILABLE || !e.getMessage().startsWith("cannot connect")) {
+                if (e.code() != ErrorCode.UNAVAILABLE || e.reason() != SteleException.Reason.CANNOT_CONNECT) {
                     throw failure(e);
                 }
                 if (System.nanoTime() + REDIAL_NS - deadlineNs > 0) {
