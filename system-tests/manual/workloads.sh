@@ -25,5 +25,5 @@ omit '^system-tests/(install-tools|scripts/|run +[^- ])' 'starts the system test
 page docs/benchmarks.md
 omit . 'takes up to hours, on a machine that does nothing else'
 
-page system-tests/simulator/SEEDS.md
+page system-tests/simulator/README.md
 omit 'stele-sim( sweep)? +#|--seeds|--hours' 'takes many minutes; the slow tests and the release check run such searches'

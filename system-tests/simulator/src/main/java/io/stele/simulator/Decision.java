@@ -22,7 +22,8 @@ public enum Decision {
     PAGE_CACHE(18),
     IMAGE(19),
     READ(20),
-    LENT_VALUES(21);
+    LENT_VALUES(21),
+    FEATURE(22);
 
     /** Part of the hash input: changing it changes every run. */
     final long salt;

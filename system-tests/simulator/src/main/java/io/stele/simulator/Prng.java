@@ -50,6 +50,11 @@ public final class Prng {
         return new SplittableRandom(hash(seed, kind, stream, number));
     }
 
+    /** A separate generator for the choice with this name. */
+    public SplittableRandom stream(Decision kind, String name) {
+        return stream(kind, name.hashCode(), -1);
+    }
+
     /** A number between {@code low} and {@code high} whose logarithm is uniformly distributed. */
     public static long logUniform(SplittableRandom random, long low, long high) {
         double lowest = Math.log((double) low);

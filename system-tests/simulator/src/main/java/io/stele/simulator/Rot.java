@@ -20,21 +20,20 @@ public final class Rot {
         }
     }
 
-    /** Corrupts a random file. With {@code mayBecomeUnreadable}, a sector may also become unreadable. */
-    public static Damage damage(SimDisk disk, SplittableRandom random, boolean mayBecomeUnreadable) {
-        return damage(disk, disk.names(), random, mayBecomeUnreadable);
+    /** Corrupts a random file. */
+    public static Damage damage(SimDisk disk, SplittableRandom random) {
+        return damage(disk, disk.names(), random);
     }
 
     /** Corrupts one of these files. */
-    public static Damage damage(
-            SimDisk disk, List<String> names, SplittableRandom random, boolean mayBecomeUnreadable) {
+    public static Damage damage(SimDisk disk, List<String> names, SplittableRandom random) {
         String name = names.get(random.nextInt(names.size()));
         byte[] bytes = disk.bytes(name);
         if (bytes.length == 0) {
             return NONE;
         }
         int sectors = (bytes.length + 511) / 512;
-        switch (random.nextInt(mayBecomeUnreadable ? 12 : 8)) {
+        switch (random.nextInt(12)) {
             case 0 -> {
                 int sector = random.nextInt(sectors) * 512;
                 Arrays.fill(bytes, sector, Math.min(bytes.length, sector + 512), (byte) 0);

@@ -19,8 +19,7 @@ final class RotTrial {
             long applied = world.prefix.lastIndex();
             world.host = Testbed.singleHost(intact.name());
             world.host.restore(intact.image());
-            boolean mayBecomeUnreadable = prng.seed() >= SimOptions.BAD_SECTOR_SEEDS_FROM;
-            String damage = Rot.damage(world.host.disk(), prng.stream(Decision.ROT, 0, i), mayBecomeUnreadable)
+            String damage = Rot.damage(world.host.disk(), prng.stream(Decision.ROT, 0, i))
                     .text();
             world.timeline.log("rot: " + damage);
             try {

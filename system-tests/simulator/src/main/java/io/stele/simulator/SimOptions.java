@@ -9,9 +9,6 @@ import java.util.SplittableRandom;
  */
 final class SimOptions {
 
-    /** From this seed on, corruption includes unreadable sectors. */
-    static final long BAD_SECTOR_SEEDS_FROM = 2_000_000;
-
     final NodeSettings settings;
     final WorkloadOptions workload;
     final int bootCount;

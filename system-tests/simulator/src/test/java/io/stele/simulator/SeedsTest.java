@@ -5,15 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.simulator.Coverage.Total;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Single-node seeds. The test also fails if they check too little, or if a repeated seed gives another trace. */
 @Tag("slow")
 class SeedsTest {
-    private static final int SEEDS = 180;
-    private static final int SEEDS_WITH_UNREADABLE_SECTORS = 80;
+    private static final int SEEDS = 260;
     private static final int REPEAT_ONE_IN = 10;
     private static final int ENTRIES_MIN = 5_000;
     private static final int ANSWERS_MIN = 10_000;
@@ -22,12 +20,7 @@ class SeedsTest {
     @Test
     void shouldViolateNothingAndReachEverySituation() {
         Coverage total = new Coverage();
-        long[] seeds = LongStream.concat(
-                        LongStream.rangeClosed(1, SEEDS),
-                        LongStream.range(0, SEEDS_WITH_UNREADABLE_SECTORS)
-                                .map(i -> SimOptions.BAD_SECTOR_SEEDS_FROM + i))
-                .toArray();
-        for (long seed : seeds) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
             Verdict first = Simulation.run(seed);
             assertTrue(first.passed(), first.name() + ": " + first.violation());
             if (seed % REPEAT_ONE_IN == 0) {
@@ -36,7 +29,7 @@ class SeedsTest {
             }
             total.add(first.coverage());
         }
-        assertEquals(seeds.length, total.count(Total.RUNS));
+        assertEquals(SEEDS, total.count(Total.RUNS));
         assertTrue(total.count(Total.ENTRIES) >= ENTRIES_MIN, "entries checked: " + total.count(Total.ENTRIES));
         assertTrue(total.count(Total.ANSWERS) >= ANSWERS_MIN, "answers checked: " + total.count(Total.ANSWERS));
         assertTrue(total.count(Total.CRASHES) >= CRASHES_MIN, "crashes: " + total.count(Total.CRASHES));

@@ -87,9 +87,7 @@ public final class SimCommand implements Callable<Integer> {
         if (seed != null) {
             return runOne(seed);
         }
-        long first = seeds != null
-                ? seeds.first()
-                : from != null ? from : hours != null ? firstSeed() + (System.nanoTime() >>> 8) : firstSeed();
+        long first = seeds != null ? seeds.first() : from != null ? from : hours != null ? System.nanoTime() >>> 8 : 1;
         long last = seeds != null ? seeds.last() : hours != null ? Long.MAX_VALUE : first + SEEDS_DEFAULT - 1;
         long deadlineNs = hours == null ? Long.MAX_VALUE : (long) (hours * 3_600_000_000_000L);
         Series series = new Series(
@@ -99,10 +97,6 @@ public final class SimCommand implements Callable<Integer> {
                 this::run,
                 this::replay);
         return new Campaign(threads, deadlineNs).run(series, first, last, ledger || hours != null);
-    }
-
-    private long firstSeed() {
-        return node ? 1 : ClusterSimulation.FIRST_SEED;
     }
 
     private String replay(long number) {

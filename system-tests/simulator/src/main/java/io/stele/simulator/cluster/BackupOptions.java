@@ -4,7 +4,6 @@ import static io.stele.simulator.SimTime.MS_NS;
 
 import io.stele.backup.agent.BackupLimits;
 import io.stele.server.config.BackupConfig;
-import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -20,7 +19,7 @@ final class BackupOptions {
     final BackupConfig config;
     final BackupLimits limits;
 
-    private BackupOptions(SplittableRandom random, long chaosNs) {
+    BackupOptions(SplittableRandom random, long chaosNs) {
         isShared = random.nextBoolean();
         isFaulty = random.nextBoolean();
         long chaosMs = chaosNs / MS_NS;
@@ -40,13 +39,6 @@ final class BackupOptions {
                 isFaulty ? 1 << random.nextInt(12) : 1 << 14,
                 4 << random.nextInt(10),
                 Prng.logUniform(random, 1 << 16, 1 << 24));
-    }
-
-    /** Null if the members of this seed do not back up. */
-    static BackupOptions draw(Prng prng, long chaosNs) {
-        SplittableRandom random = prng.stream(Decision.BACKUP, -2, 0);
-        boolean backsUp = prng.seed() >= ClusterOptions.BACKUP_SEEDS_FROM && random.nextInt(4) > 0;
-        return backsUp ? new BackupOptions(random, chaosNs) : null;
     }
 
     /** Whether files are deleted. */

@@ -26,68 +26,6 @@ import java.util.concurrent.TimeUnit;
 final class ClusterOptions {
     private static final int[] MEMBER_COUNTS = {1, 3, 3, 3, 3, 3, 3, 5, 5, 5};
 
-    /** From this seed on, a third of the clusters change their membership. */
-    static final long MEMBERSHIP_SEEDS_FROM = 3000;
-
-    /** From this seed on there are watches and leases in most clusters. */
-    static final long WATCH_SEEDS_FROM = 4000;
-
-    /** From this seed on, most clusters have clients with exactly-once sessions. */
-    static final long EXACTLY_ONCE_SEEDS_FROM = 2_000_000;
-
-    /** From this seed on, half of the clusters with a fixed membership have disk corruption. */
-    static final long ROT_SEEDS_FROM = 2_000_000;
-
-    /** From this seed on members of the clusters whose disks rot may also lose a whole disk. */
-    static final long LOST_DISK_SEEDS_FROM = 3_000_000;
-
-    /** From this seed on, half of the clusters checkpoint leases frequently. */
-    static final long LEASE_CHECKPOINT_SEEDS_FROM = 4_000_000;
-
-    /**
-     * From this seed on, hosts report "port unreachable", duty cycles can be slow, a cluster may shrink to one member,
-     * and some values are large.
-     */
-    static final long SLOW_CYCLE_SEEDS_FROM = 5_000_000;
-
-    /** From this seed on disks that rot may have sectors that cannot be read. */
-    static final long BAD_SECTOR_SEEDS_FROM = 6_000_000;
-
-    /** From this seed on clusters rise above feature level 1; half of them by a rolling upgrade, and half use auth. */
-    static final long LEVEL_SEEDS_FROM = 1_000_000_000_000L;
-    /** From this seed on three clusters in four use label indexes. */
-    static final long INDEX_SEEDS_FROM = 2_000_000_000_000L;
-
-    /** From this seed on three clusters in four back up continuously. */
-    static final long BACKUP_SEEDS_FROM = 3_000_000_000_000L;
-
-    /** From this seed on a third of the clusters seal their peer frames, and some processes have no time quota. */
-    static final long SEALED_SEEDS_FROM = 4_000_000_000_000L;
-
-    /** From this seed on three clusters in four have a cold page cache. */
-    static final long COLD_SEEDS_FROM = 5_000_000_000_000L;
-
-    /** From this seed on, half of the clusters have disks whose reads, writes or syncs are slow or hang. */
-    static final long SLOW_DISK_SEEDS_FROM = 6_000_000_000_000L;
-
-    /** From this seed on, every cluster has a lasting {@link Environment}. */
-    static final long ENVIRONMENT_SEEDS_FROM = 7_000_000_000_000L;
-
-    /** From this seed on there are old images, failed starts, unfit minorities and the previous feature level. */
-    static final long UNFIT_SEEDS_FROM = 8_000_000_000_000L;
-
-    /** From this seed on there are a {@link ProbingClient} and {@link InterleavedReads}. */
-    static final long READ_SEEDS_FROM = 9_000_000_000_000L;
-
-    /** These faults have random numbers of their own, so that they leave the options of older seeds as they are. */
-    private static final Set<ClusterFault> LATER_FAULTS = EnumSet.of(
-            ClusterFault.ROT,
-            ClusterFault.LOST_DISK,
-            ClusterFault.SLOW_DISK,
-            ClusterFault.OLD_IMAGE,
-            ClusterFault.FAILED_STARTS,
-            ClusterFault.FULL_DISK_LEADER);
-
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String EXACTLY_ONCE_KEYS = "~once/";
 
@@ -96,6 +34,7 @@ final class ClusterOptions {
 
     private static final long REMEMBERED_BYTES = 50_000_000;
 
+    final ClusterKind kind;
     final int memberCount;
     final int heartbeatMs;
     final int electionMs;
@@ -149,14 +88,8 @@ final class ClusterOptions {
     /** One in this many duty cycles is slow and polls control messages meanwhile; 0 for none. */
     final int longTurnOneIn;
 
-    /** Whether the host of a stopped process replies "port unreachable". */
-    final boolean hostsReportUnreachable;
-
     /** The administrator keeps at least this many voters. */
     final int votersMin;
-
-    /** Whether any member ever supports more than feature level 1. */
-    final boolean hasLevels;
 
     /** Average time between upgrades or rollbacks of single members; 0: all run one release throughout. */
     final long rolloutNs;
@@ -168,10 +101,13 @@ final class ClusterOptions {
     final BackupOptions backup;
 
     private final EnumMap<ClusterFault, Integer> faultWeights = new EnumMap<>(ClusterFault.class);
+    private final Set<Feature> features = EnumSet.allOf(Feature.class);
     private final Prng prng;
 
     ClusterOptions(Prng prng) {
         this.prng = prng;
+        kind = ClusterKind.draw(prng);
+        features.removeIf(feature -> !feature.isDrawn(prng, kind));
         SplittableRandom random = prng.stream(Decision.OPTIONS, 10, 0);
         memberCount = MEMBER_COUNTS[random.nextInt(MEMBER_COUNTS.length)];
         heartbeatMs = (int) Prng.logUniform(random, 10, 100);
@@ -188,89 +124,85 @@ final class ClusterOptions {
         walRetainedBytes = random.nextInt(3) == 0 ? 0 : Prng.logUniform(random, 1024, 256 * 1024);
         networkFaults = new NetworkFaultOptions(prng.stream(Decision.OPTIONS, 12, 0));
         workload = workload(prng.stream(Decision.OPTIONS, 11, 0));
-        boolean changesMembership = random.nextInt(3) == 0 && prng.seed() >= MEMBERSHIP_SEEDS_FROM;
-        membershipChangeIntervalNs = !changesMembership ? 0 : Prng.logUniform(random, SECOND_NS, 10 * SECOND_NS);
-        SplittableRandom watching = prng.stream(Decision.OPTIONS, 14, 0);
-        boolean watched = watching.nextInt(4) > 0 && prng.seed() >= WATCH_SEEDS_FROM;
-        watches = watched ? new WatchOptions(watching) : null;
-        SplittableRandom leasing = prng.stream(Decision.OPTIONS, 16, 0);
-        boolean leased = leasing.nextInt(3) > 0 && prng.seed() >= WATCH_SEEDS_FROM;
-        leases = leased ? new LeaseOptions(leasing) : null;
-        SplittableRandom noting = prng.stream(Decision.OPTIONS, 20, 0);
-        boolean notes = noting.nextBoolean() && prng.seed() >= LEASE_CHECKPOINT_SEEDS_FROM;
-        leaseCheckpointMs = notes ? Prng.logUniform(noting, 500, 4000) : TimeUnit.MINUTES.toMillis(5);
-        SplittableRandom numbering = prng.stream(Decision.OPTIONS, 17, 0);
-        boolean numbered = numbering.nextInt(3) > 0 && prng.seed() >= EXACTLY_ONCE_SEEDS_FROM;
-        once = numbered ? new ExactlyOnceOptions(numbering) : null;
-        workload.sparedFrom = numbered ? EXACTLY_ONCE_KEYS.getBytes(StandardCharsets.US_ASCII) : null;
-        boolean hasSlowCycles = prng.seed() >= SLOW_CYCLE_SEEDS_FROM;
-        SplittableRandom slowCycles = prng.stream(Decision.OPTIONS, 21, 0);
-        longTurnOneIn = hasSlowCycles && slowCycles.nextBoolean() ? (int) Prng.logUniform(slowCycles, 10, 1000) : 0;
-        hostsReportUnreachable = hasSlowCycles && slowCycles.nextInt(4) > 0;
-        votersMin = hasSlowCycles && slowCycles.nextBoolean() ? 1 : 2;
-        if (hasSlowCycles && slowCycles.nextInt(8) == 0) {
+        membershipChangeIntervalNs = draw(Feature.MEMBERSHIP_CHANGES, SECOND_NS, 10 * SECOND_NS, 0);
+        votersMin = has(Feature.SOLE_VOTER) ? 1 : 2;
+        watches = has(Feature.WATCHES) ? new WatchOptions(stream(Feature.WATCHES)) : null;
+        leases = has(Feature.LEASES) ? new LeaseOptions(stream(Feature.LEASES)) : null;
+        leaseCheckpointMs = draw(Feature.FREQUENT_LEASE_CHECKPOINTS, 500, 4000, TimeUnit.MINUTES.toMillis(5));
+        once = has(Feature.EXACTLY_ONCE) ? new ExactlyOnceOptions(stream(Feature.EXACTLY_ONCE)) : null;
+        workload.sparedFrom = once == null ? null : EXACTLY_ONCE_KEYS.getBytes(StandardCharsets.US_ASCII);
+        longTurnOneIn = (int) draw(Feature.SLOW_CYCLES, 10, 1000, 0);
+        if (has(Feature.LONG_VALUES)) {
             lengthenValues();
         }
-        for (ClusterFault fault : ClusterFault.values()) {
-            if (!LATER_FAULTS.contains(fault)) {
-                faultWeights.put(fault, random.nextBoolean() ? fault.weight : 0);
-            }
-        }
-        // Corruption needs a fixed membership, so that the simulator knows which copies are intact.
-        boolean rots = prng.stream(Decision.OPTIONS, 18, 0).nextBoolean() && prng.seed() >= ROT_SEEDS_FROM;
-        // Corruption often uses up the minority that may be damaged, so some seeds have old images alone.
-        boolean hasOnlyImages = !rots && unfitChoice(5, 3) == 1;
-        rotMax = (rots || hasOnlyImages) && membershipChangeIntervalNs == 0 ? (memberCount - 1) / 2 : 0;
-        weighLaterFaults(rots);
-        hasLevels = prng.seed() >= LEVEL_SEEDS_FROM;
-        SplittableRandom levels = prng.stream(Decision.OPTIONS, 22, 0);
-        rolloutNs = hasLevels && levels.nextBoolean() ? chaosNs / Prng.logUniform(levels, 10, 100) : 0;
-        authChangeNs = hasLevels && levels.nextBoolean() ? chaosNs / Prng.logUniform(levels, 50, 400) : 0;
-        SplittableRandom indexing = prng.stream(Decision.OPTIONS, 23, 0);
-        if (prng.seed() >= INDEX_SEEDS_FROM && indexing.nextInt(4) > 0) {
+        rolloutNs =
+                has(Feature.ROLLING_UPGRADE) ? chaosNs / Prng.logUniform(stream(Feature.ROLLING_UPGRADE), 10, 100) : 0;
+        authChangeNs = has(Feature.AUTH) ? chaosNs / Prng.logUniform(stream(Feature.AUTH), 50, 400) : 0;
+        if (has(Feature.INDEXES)) {
             workload.hasIndexes = true;
-            workload.weight(Kind.COMPACT, Math.min(workload.weight(Kind.COMPACT), 1 + indexing.nextInt(5)));
+            workload.weight(
+                    Kind.COMPACT,
+                    Math.min(
+                            workload.weight(Kind.COMPACT),
+                            1 + stream(Feature.INDEXES).nextInt(5)));
         }
-        backup = BackupOptions.draw(prng, chaosNs);
-        environment = Environment.draw(prng, memberCount);
-    }
+        backup = has(Feature.BACKUP) ? new BackupOptions(stream(Feature.BACKUP), chaosNs) : null;
+        environment = has(Feature.ENVIRONMENT)
+                ? Environment.draw(stream(Feature.ENVIRONMENT), memberCount)
+                : Environment.NONE;
 
-    private void weighLaterFaults(boolean rots) {
-        weigh(ClusterFault.ROT, rotMax > 0 && rots);
-        boolean losesDisks = prng.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && prng.seed() >= LOST_DISK_SEEDS_FROM;
-        weigh(ClusterFault.LOST_DISK, injects(ClusterFault.ROT) && losesDisks);
-        boolean hasSlowDisks =
-                prng.stream(Decision.OPTIONS, 40, 0).nextBoolean() && prng.seed() >= SLOW_DISK_SEEDS_FROM;
-        weigh(ClusterFault.SLOW_DISK, hasSlowDisks);
+        for (ClusterFault fault : ClusterFault.values()) {
+            faultWeights.put(fault, isDrawn(fault) ? fault.weight : 0);
+        }
         faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
-        weigh(ClusterFault.OLD_IMAGE, rotMax > 0 && (!rots || unfitChoice(0, 4) > 0));
-        weigh(ClusterFault.FAILED_STARTS, unfitChoice(1, 3) > 0);
-        weigh(ClusterFault.FULL_DISK_LEADER, unfitChoice(2, 2) > 0);
+        boolean damagesDisks = injects(ClusterFault.ROT) || injects(ClusterFault.OLD_IMAGE);
+        rotMax = damagesDisks ? (memberCount - 1) / 2 : 0;
     }
 
-    private void weigh(ClusterFault fault, boolean isInjected) {
-        faultWeights.put(fault, isInjected ? fault.weight : 0);
+    boolean has(Feature feature) {
+        return features.contains(feature);
     }
 
-    /** A number below the bound; 0 before {@link #UNFIT_SEEDS_FROM}. */
-    private int unfitChoice(int choice, int bound) {
-        return prng.seed() < UNFIT_SEEDS_FROM
-                ? 0
-                : prng.stream(Decision.OPTIONS, 80, choice).nextInt(bound);
+    /** The random numbers for the settings of a feature. */
+    private SplittableRandom stream(Feature feature) {
+        return prng.stream(Decision.OPTIONS, feature.name());
+    }
+
+    private long draw(Feature feature, long low, long high, long withoutFeature) {
+        return has(feature) ? Prng.logUniform(stream(feature), low, high) : withoutFeature;
+    }
+
+    /** Like a feature, each fault is drawn from a stream that its name selects. */
+    private boolean isDrawn(ClusterFault fault) {
+        int chance = prng.stream(Decision.FAULT, fault.name()).nextInt(100);
+        boolean isFull = kind == ClusterKind.FULL;
+        // Damage needs a fixed membership, so that the simulator knows which copies are intact.
+        boolean mayDamage = memberCount > 1 && membershipChangeIntervalNs == 0;
+        return switch (fault) {
+            case ROT -> mayDamage && chance < 50;
+            case LOST_DISK -> isDrawn(ClusterFault.ROT) && chance < 67;
+            // Corruption often uses up the minority that may be damaged, so some seeds have old images alone.
+            case OLD_IMAGE -> isFull && mayDamage && chance < (isDrawn(ClusterFault.ROT) ? 75 : 33);
+            case FAILED_STARTS -> isFull && chance < 67;
+            case SLOW_DISK, FULL_DISK_LEADER -> isFull && chance < 50;
+            default -> chance < 50;
+        };
     }
 
     /** The feature level of the release from which a rolling upgrade starts. */
     int oldLevel() {
-        return unfitChoice(3, 3) > 0 ? FeatureLevel.CURRENT - 1 : FeatureLevel.BASE;
+        return has(Feature.PREVIOUS_LEVEL) ? FeatureLevel.CURRENT - 1 : FeatureLevel.BASE;
     }
 
-    /** What the {@link ProgressCheck} does to a minority; null for nothing. */
+    /** What the {@link ProgressCheck} does to a minority; null if there is no such check. */
     Unfitness unfitness() {
-        if (prng.seed() < UNFIT_SEEDS_FROM) {
+        if (!has(Feature.ENVIRONMENT)) {
             return null;
         }
         Unfitness[] all = Unfitness.values();
-        return injects(ClusterFault.FULL_DISK_LEADER) ? Unfitness.FULL_DISK : all[unfitChoice(4, all.length)];
+        return injects(ClusterFault.FULL_DISK_LEADER)
+                ? Unfitness.FULL_DISK
+                : all[prng.stream(Decision.OPTIONS, "unfitness").nextInt(all.length)];
     }
 
     /** The time before the first fault, in which images grow old. Only seeds with a light load can afford it. */
@@ -357,7 +289,8 @@ final class ClusterOptions {
 
     @Override
     public String toString() {
-        return memberCount + " members, heartbeat " + heartbeatMs + " ms, election " + electionMs + " ms, "
+        return memberCount + " members (" + kind + "), heartbeat " + heartbeatMs + " ms, election " + electionMs
+                + " ms, "
                 + workload.clientCount + " clients, a call each " + thinkNs / MS_NS + " ms, a fault each "
                 + calmNs / MS_NS + " ms for " + faultDurationNs / MS_NS + " ms, down for "
                 + downNs / MS_NS + " ms, log kept " + walRetainedBytes + " B, " + networkFaults
@@ -365,28 +298,15 @@ final class ClusterOptions {
                 + (once == null ? "" : ", " + once) + (injects(ClusterFault.ROT) ? ", rot" : "")
                 + (injects(ClusterFault.OLD_IMAGE) ? ", old images" : "")
                 + (longTurnOneIn == 0 ? "" : ", one duty cycle in " + longTurnOneIn + " is slow")
-                + (hostsReportUnreachable ? ", hosts report unreachable ports" : "")
+                + (has(Feature.PORT_UNREACHABLE) ? ", hosts report unreachable ports" : "")
                 + (rolloutNs > 0 ? ", rolling upgrade from level " + oldLevel() : "")
                 + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "")
                 + (environment.equals(Environment.NONE) ? "" : ", " + environment)
                 + (backup == null ? "" : ", " + backup);
     }
 
-    /** Whether an idle node runs only at its own deadlines, and not also five times per heartbeat. */
-    boolean sleepsUntilDue() {
-        return prng.seed() >= SLOW_DISK_SEEDS_FROM && prng.seed() % 2 == 1;
-    }
-
-    boolean probesReads() {
-        return prng.seed() >= READ_SEEDS_FROM;
-    }
-
-    boolean sealsFrames() {
-        return prng.seed() >= SEALED_SEEDS_FROM && prng.seed() % 3 == 0;
-    }
-
     /** Without a quota, each duty cycle takes one step of each kind of work. */
     long cycleQuotaNs(long bootNumber) {
-        return prng.seed() >= SEALED_SEEDS_FROM && bootNumber % 4 == 0 ? 0 : CycleQuota.DEFAULT_NS;
+        return has(Feature.SINGLE_STEP_CYCLES) && bootNumber % 4 == 0 ? 0 : CycleQuota.DEFAULT_NS;
     }
 }

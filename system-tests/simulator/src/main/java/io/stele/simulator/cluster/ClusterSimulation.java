@@ -12,12 +12,6 @@ import java.util.function.Consumer;
  * make progress.
  */
 public final class ClusterSimulation {
-    /** Seeds from here on have the newest faults. */
-    public static final long FIRST_SEED = ClusterOptions.READ_SEEDS_FROM;
-
-    /** Seeds from here on use every feature that clients see. */
-    public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
-
     private final ClusterWorld world;
     private final Nemesis nemesis;
 
@@ -71,7 +65,7 @@ public final class ClusterSimulation {
                 new AuthUser(world, i).schedule();
             }
         }
-        if (world.options.probesReads()) {
+        if (world.options.has(Feature.PROBED_READS)) {
             new ProbingClient(world).schedule();
         }
         Administrator administrator = world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);

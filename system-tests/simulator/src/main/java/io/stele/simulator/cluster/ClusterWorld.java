@@ -86,7 +86,7 @@ public final class ClusterWorld {
         timeline = new Timeline(time, listener);
         networkFaults = new NetworkFaults(this, options.networkFaults);
         testbed = new Testbed(options.memberCount, time, networkFaults);
-        network = testbed.network().sealed(options.sealsFrames());
+        network = testbed.network().sealed(options.has(Feature.SEALED_FRAMES));
         rollout = new Rollout(this);
         levels = new LevelCheck(coverage, options.oldLevel());
         raft = new RaftChecks(this::memberById, coverage);

@@ -8,9 +8,6 @@ import io.stele.storage.wal.Superblock;
 
 /** Observes the disk calls of one member process, and injects a fault at one of them on request. */
 final class DiskFaultInjector implements FaultPlan {
-    /** From this seed on, WAL writes may fail. */
-    private static final long LOG_WRITE_SEEDS_FROM = 1_300_000;
-
     private final ClusterWorld world;
     private final SimMember member;
     private long callsLeft;
@@ -18,17 +15,10 @@ final class DiskFaultInjector implements FaultPlan {
     private boolean errorHappened;
     private boolean pageSyncFailed;
     private boolean voteSynced = true;
-    private final boolean logWritesCount;
 
     DiskFaultInjector(ClusterWorld world, SimMember member) {
         this.world = world;
         this.member = member;
-        logWritesCount = world.prng.seed() >= LOG_WRITE_SEEDS_FROM;
-    }
-
-    /** A WAL segment keeps the name under which it was created. */
-    private static boolean isSegment(String name) {
-        return name.startsWith("wal-") || name.equals("wal.spare");
     }
 
     /** Injects the fault after skipping this many calls. */
@@ -55,9 +45,6 @@ final class DiskFaultInjector implements FaultPlan {
 
     @Override
     public DiskFault onCall(long call, DiskOperation operation, String name) {
-        if (operation == DiskOperation.WRITE && !logWritesCount && isSegment(name)) {
-            return DiskFault.NONE;
-        }
         world.coverage.note(Total.PORT_CALLS);
         if (operation == DiskOperation.SYNC && name.startsWith(Superblock.NAME)) {
             voteSynced = true;

@@ -3,7 +3,6 @@ package io.stele.simulator.cluster;
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
 
-import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import java.util.SplittableRandom;
 
@@ -22,11 +21,7 @@ record Environment(long syncNs, long slowMembers, long roundTripNs, long farMemb
     private static final long SYNC_NS_MAX = 3 * SECOND_NS;
     private static final long ROUND_TRIP_NS_MAX = 400 * MS_NS;
 
-    static Environment draw(Prng prng, int memberCount) {
-        if (prng.seed() < ClusterOptions.ENVIRONMENT_SEEDS_FROM) {
-            return NONE;
-        }
-        SplittableRandom random = prng.stream(Decision.OPTIONS, 74, 0);
+    static Environment draw(SplittableRandom random, int memberCount) {
         return new Environment(
                 time(random, SYNC_NS_MAX),
                 members(random, memberCount),

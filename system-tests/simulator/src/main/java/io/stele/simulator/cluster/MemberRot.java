@@ -46,7 +46,7 @@ final class MemberRot {
     /** Corrupts the disk of a stopped member. */
     void damage(SplittableRandom random, boolean mayDamageLog) {
         SimDisk disk = member.disk;
-        damage = damage(disk, random, mayDamageLog, world.prng.seed() >= ClusterOptions.BAD_SECTOR_SEEDS_FROM);
+        damage = damage(disk, random, mayDamageLog);
         wasOpened = false;
         isReplaced = false;
         world.log(member + ": rot, " + damage);
@@ -122,17 +122,16 @@ final class MemberRot {
     }
 
     /** Corrupts any one file, and possibly further places in the WAL and the pages. */
-    private static String damage(
-            SimDisk disk, SplittableRandom random, boolean mayDamageLog, boolean mayBecomeUnreadable) {
+    private static String damage(SimDisk disk, SplittableRandom random, boolean mayDamageLog) {
         List<String> names = new ArrayList<>(disk.names());
         names.removeIf(name -> !mayDamageLog && name.startsWith("wal"));
-        Rot.Damage first = names.isEmpty() ? Rot.NONE : Rot.damage(disk, names, random, mayBecomeUnreadable);
+        Rot.Damage first = names.isEmpty() ? Rot.NONE : Rot.damage(disk, names, random);
         StringBuilder text = new StringBuilder(first.text());
         // No member can detect the loss of both the WAL's end and its copy in this file.
         boolean isCopyDamaged = first.file().equals("wal.headers");
         names.removeIf(name -> (isCopyDamaged || !name.startsWith("wal-")) && !name.startsWith("pages"));
         for (int i = names.isEmpty() ? 0 : random.nextInt(4); i > 0; i--) {
-            text.append(", ").append(Rot.damage(disk, names, random, mayBecomeUnreadable));
+            text.append(", ").append(Rot.damage(disk, names, random));
         }
         return text.toString();
     }

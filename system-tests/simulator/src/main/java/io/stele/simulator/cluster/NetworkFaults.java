@@ -151,7 +151,7 @@ final class NetworkFaults implements SimPeerFaults {
     @Override
     public boolean reportsPortUnreachable(long from, long to, boolean isThere) {
         int link = link(from, to);
-        if (!world.options.hostsReportUnreachable || link < 0 || cut[link] || cut[link(to, from)]) {
+        if (!world.options.has(Feature.PORT_UNREACHABLE) || link < 0 || cut[link] || cut[link(to, from)]) {
             return false;
         }
         if (isThere) {

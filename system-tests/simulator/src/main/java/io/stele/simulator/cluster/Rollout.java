@@ -33,7 +33,7 @@ final class Rollout {
         if (chosen != null) {
             return chosen;
         }
-        if (!world.options.hasLevels) {
+        if (world.options.kind == ClusterKind.LEVEL_ONE) {
             return old;
         }
         if (world.options.rolloutNs == 0 || world.isFaultPhaseOver) {

@@ -121,9 +121,7 @@ public final class SimMember {
         writerSlot = world.scheduler.add(() -> turn(this::stepWriterAgent));
         spaceSlot = world.scheduler.add(() -> turn(this::stepSpaceAgent));
         backup = world.options.backup == null ? null : new MemberBackup(world, this);
-        boolean isCold = world.prng.seed() >= ClusterOptions.COLD_SEEDS_FROM
-                && world.prng.stream(Decision.PAGE_CACHE, 0, 1).nextInt(4) > 0;
-        pageCache = isCold ? new MemberPageCache(world, this) : null;
+        pageCache = world.options.has(Feature.COLD_PAGE_CACHE) ? new MemberPageCache(world, this) : null;
     }
 
     public Node node() {
@@ -214,7 +212,7 @@ public final class SimMember {
         host.limitClients(settings.clientInFlightMax, settings.clientQueueBytes);
         Observers observers = new Observers();
         host.start(context(), observers);
-        if (world.options.probesReads() && world.hasOneHistory()) {
+        if (world.options.has(Feature.PROBED_READS) && world.hasOneHistory()) {
             interleaved = new InterleavedReads(world, this, observers.observed.readers());
         }
         host.copyLentValuesOn(new LateCopies(world, this));
@@ -449,7 +447,7 @@ public final class SimMember {
     }
 
     private long sleepNs() {
-        return world.options.sleepsUntilDue() ? node().nodeAgent().sleepNs() : idleNs;
+        return world.options.has(Feature.SLEEP_UNTIL_DUE) ? node().nodeAgent().sleepNs() : idleNs;
     }
 
     /** Simulates a slow apply that is too short to count as a process pause. */

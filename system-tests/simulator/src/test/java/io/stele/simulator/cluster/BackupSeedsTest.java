@@ -9,19 +9,20 @@ import org.junit.jupiter.api.Test;
 
 /** Cluster seeds in which the members back up continuously. */
 final class BackupSeedsTest {
-    private static final long FIRST = ClusterOptions.BACKUP_SEEDS_FROM;
+    private static final long FIRST = Profile.BACKUPS.seeds().findFirst().orElseThrow();
     private static final int SEEDS_MIN = 30;
     private static final int SEEDS_MAX = 300;
 
     @Test
     @Tag("slow")
     void shouldBackUpDeterministically() {
-        assertEquals(Seeds.run(FIRST + 1).traceHash(), Seeds.run(FIRST + 1).traceHash());
+        assertEquals(Seeds.run(FIRST).traceHash(), Seeds.run(FIRST).traceHash());
     }
 
     @Test
     @Tag("slow")
     void shouldRestoreWhatWasCommittedWithAndWithoutGaps() {
-        Seeds.assertReach(List.of(Sometimes.BACKUP_HAD_GAP, Sometimes.BACKUP_HAD_NO_GAP), FIRST, SEEDS_MIN, SEEDS_MAX);
+        Seeds.assertReach(
+                List.of(Sometimes.BACKUP_HAD_GAP, Sometimes.BACKUP_HAD_NO_GAP), Profile.BACKUPS, SEEDS_MIN, SEEDS_MAX);
     }
 }

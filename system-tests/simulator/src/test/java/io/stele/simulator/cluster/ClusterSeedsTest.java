@@ -21,9 +21,6 @@ class ClusterSeedsTest {
     /** A change in the node can move a rare situation to other seeds, so more run until each has been reached. */
     private static final int SEEDS_MAX = 1000;
 
-    /** One in so many seeds runs a cluster that stays at feature level 1. */
-    private static final int OLD_RELEASE_ONE_IN = 10;
-
     private static final int TWICE_ONE_IN = 10;
     private static final int ENTRIES_MIN = 50_000;
     private static final int ANSWERS_MIN = 100_000;
@@ -54,7 +51,7 @@ class ClusterSeedsTest {
     }
 
     private static long seed(long number) {
-        return number % OLD_RELEASE_ONE_IN == 1 ? number : ClusterSimulation.FIRST_SEED_WITH_ALL + number;
+        return 1 + Profile.SEED_OFFSET + number;
     }
 
     private static Coverage run(long seed) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Cluster seeds in which pages are evicted, and reads are delayed and fail. */
 final class ColdCacheSeedsTest {
-    private static final long FIRST = ClusterOptions.COLD_SEEDS_FROM;
+    private static final long FIRST = Profile.COLD_CACHES.seeds().findFirst().orElseThrow();
     private static final int SEEDS_MIN = 30;
     private static final int SEEDS_MAX = 400;
     private static final List<Sometimes> REQUIRED = List.of(
@@ -22,12 +22,12 @@ final class ColdCacheSeedsTest {
     @Test
     @Tag("slow")
     void shouldParkReadsDeterministically() {
-        assertEquals(Seeds.run(FIRST + 1).traceHash(), Seeds.run(FIRST + 1).traceHash());
+        assertEquals(Seeds.run(FIRST).traceHash(), Seeds.run(FIRST).traceHash());
     }
 
     @Test
     @Tag("slow")
     void shouldHoldWithReadsThatAreParkedWhileTheStateChanges() {
-        Seeds.assertReach(REQUIRED, FIRST, SEEDS_MIN, SEEDS_MAX);
+        Seeds.assertReach(REQUIRED, Profile.COLD_CACHES, SEEDS_MIN, SEEDS_MAX);
     }
 }

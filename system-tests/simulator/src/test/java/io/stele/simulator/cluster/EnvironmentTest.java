@@ -5,12 +5,11 @@ import static io.stele.simulator.SimTime.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the {@link ProgressCheck} at the corners of the range of environments, and on seeds that draw their own. */
+/** Runs the {@link ProgressCheck} at the corners of the range of environments. */
 class EnvironmentTest {
     @ParameterizedTest
     @CsvSource({"600,0", "3000,0", "0,400", "3000,400"})
@@ -67,14 +66,6 @@ class EnvironmentTest {
         for (SimMember member : world.members) {
             member.settings.segmentBytes = 256 * 1024;
             member.settings.checkpointBytes = 256 * 1024;
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldViolateNothingInDrawnEnvironments() {
-        for (int i = 0; i < 30; i++) {
-            Seeds.run(ClusterOptions.ENVIRONMENT_SEEDS_FROM + i);
         }
     }
 }

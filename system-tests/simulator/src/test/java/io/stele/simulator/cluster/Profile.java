@@ -67,18 +67,20 @@ public enum Profile {
             options.memberCount == 3 && options.injects(ClusterFault.LOST_DISK) && options.downNs < SECOND_NS / 2),
     UPGRADES(options -> options.memberCount == 3 && options.rolloutNs > 600 * MS_NS && options.downNs < SECOND_NS / 2),
     AUTH(options -> options.authChangeNs > 0 && options.rolloutNs == 0),
-    OLD_IMAGES(ClusterOptions.UNFIT_SEEDS_FROM, options -> restoresImages(options) && options.agingNs() == 0),
-    AGED_IMAGES(ClusterOptions.UNFIT_SEEDS_FROM, options -> restoresImages(options) && options.agingNs() > 0),
+    OLD_IMAGES(ClusterKind.FULL, options -> restoresImages(options) && options.agingNs() == 0),
+    AGED_IMAGES(ClusterKind.FULL, options -> restoresImages(options) && options.agingNs() > 0),
     FULL_DISKS(
-            ClusterOptions.UNFIT_SEEDS_FROM,
+            ClusterKind.FULL,
             options -> options.injects(ClusterFault.FULL_DISK_LEADER) && options.rotMax == 0 && isQuick(options)),
     UPGRADES_FROM_PREVIOUS(
-            ClusterOptions.UNFIT_SEEDS_FROM,
+            ClusterKind.FULL,
             options -> options.rolloutNs > 600 * MS_NS && options.oldLevel() > FeatureLevel.BASE && isQuick(options)),
-    READS(ClusterOptions.READ_SEEDS_FROM, options -> options.workload.weight(Kind.TXN) > 0 && readsOften(options)),
-    READS_IN_ELECTIONS(
-            ClusterOptions.READ_SEEDS_FROM, options -> ELECTIONS.condition.test(options) && readsOften(options)),
-    READS_BY_USERS(ClusterOptions.READ_SEEDS_FROM, options -> AUTH.condition.test(options) && readsOften(options)),
+    READS(ClusterKind.FULL, options -> options.workload.weight(Kind.TXN) > 0 && readsOften(options)),
+    READS_IN_ELECTIONS(ClusterKind.FULL, options -> ELECTIONS.condition.test(options) && readsOften(options)),
+    READS_BY_USERS(ClusterKind.FULL, options -> AUTH.condition.test(options) && readsOften(options)),
+    BACKUPS(ClusterKind.FULL, options -> options.backup != null && isQuick(options)),
+    COLD_CACHES(ClusterKind.FULL, options -> options.has(Feature.COLD_PAGE_CACHE) && options.authChangeNs > 0),
+    SEALED(ClusterKind.FULL, options -> options.has(Feature.SEALED_FRAMES)),
     /** Quick elections, and no client or operator beside the {@link IdentityScenario}. */
     IDENTITY(options -> options.electionMs <= 150
             && options.fsyncNs < 2 * MS_NS
@@ -90,28 +92,31 @@ public enum Profile {
             && options.membershipChangeIntervalNs == 0);
 
     /** Moves every search to other seeds, to check that no test depends on a particular one. */
-    private static final long SEED_OFFSET = Long.getLong("stele.sim.seedOffset", 0);
+    static final long SEED_OFFSET = Long.getLong("stele.sim.seedOffset", 0);
 
     @SuppressWarnings("ImmutableEnumChecker") // the predicates have no state
     private final Predicate<ClusterOptions> condition;
 
-    private final long firstSeed;
+    private final ClusterKind kind;
 
+    /** Plain clusters run about twice as fast as full ones. */
     Profile(Predicate<ClusterOptions> condition) {
-        this(ClusterSimulation.FIRST_SEED_WITH_ALL, condition);
+        this(ClusterKind.PLAIN, condition);
     }
 
-    Profile(long firstSeed, Predicate<ClusterOptions> condition) {
-        this.firstSeed = firstSeed;
+    Profile(ClusterKind kind, Predicate<ClusterOptions> condition) {
+        this.kind = kind;
         this.condition = condition;
     }
 
     /** All matching seeds, in ascending order. */
     public LongStream seeds() {
-        return LongStream.iterate(firstSeed + SEED_OFFSET, seed -> seed + 1).filter(seed -> {
-            ClusterOptions options = new ClusterOptions(new Prng(seed));
-            return isShortWithManyFaults(options) && condition.test(options);
-        });
+        return LongStream.iterate(1 + SEED_OFFSET, seed -> seed + 1)
+                .filter(seed -> ClusterKind.draw(new Prng(seed)) == kind)
+                .filter(seed -> {
+                    ClusterOptions options = new ClusterOptions(new Prng(seed));
+                    return isShortWithManyFaults(options) && condition.test(options);
+                });
     }
 
     private static boolean restoresImages(ClusterOptions options) {

@@ -23,6 +23,6 @@ class SealedSeedsTest {
     }
 
     private static long sealedSeed(int number) {
-        return (ClusterOptions.SEALED_SEEDS_FROM / 3 + 1 + number) * 3;
+        return Profile.SEALED.seeds().skip(number).findFirst().orElseThrow();
     }
 }

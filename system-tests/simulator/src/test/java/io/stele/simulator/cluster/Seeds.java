@@ -10,6 +10,7 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.function.Predicate;
 
 /** Runs seeds that must pass. */
@@ -29,10 +30,11 @@ final class Seeds {
     }
 
     /** Runs at least {@code min} seeds, and up to {@code max} until all situations are reached. */
-    static void assertReach(List<Sometimes> situations, long first, int min, int max) {
+    static void assertReach(List<Sometimes> situations, Profile profile, int min, int max) {
         List<Sometimes> missing = new ArrayList<>(situations);
+        PrimitiveIterator.OfLong seeds = profile.seeds().iterator();
         for (int i = 0; i < min || (i < max && !missing.isEmpty()); i++) {
-            Coverage coverage = run(first + i).coverage();
+            Coverage coverage = run(seeds.nextLong()).coverage();
             missing.removeIf(situation -> coverage.count(situation) > 0);
         }
         assertEquals(List.of(), missing);
@@ -41,11 +43,11 @@ final class Seeds {
     /** Passes unstarted clusters without faults or load to the test, until it has accepted {@code count}. */
     static void onQuietClusters(int count, Predicate<ClusterWorld> test) {
         NodeLogs.silence();
-        long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
+        long seed = 1 + Profile.SEED_OFFSET;
         for (int runs = 0; runs < count; seed++) {
             Prng prng = new Prng(seed);
             ClusterOptions options = new ClusterOptions(prng);
-            if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
+            if (options.kind == ClusterKind.PLAIN && options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
                 try {
                     ClusterWorld world = new ClusterWorld(prng, options, ClusterPorts.NO_BUGS, null);
                     world.isFaultPhaseOver = true;
