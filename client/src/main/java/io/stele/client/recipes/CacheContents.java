@@ -4,32 +4,28 @@ import io.stele.client.Bytes;
 import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.WatchEvent;
-import io.stele.client.recipes.PrefixCache.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The pairs of a {@link PrefixCache}. One version follows the watch, and gives events their previous pairs. Readers see
- * that one, unless a read of the store has overtaken it. The cache's lock guards all changes.
+ * that one, unless another source has overtaken it. The cache's lock guards all changes.
  */
 final class CacheContents {
-    /** The pairs at one revision of the history that the client's restore count names. */
-    record Version(PairTree tree, Snapshot snapshot, long restoreCount) {
+    /** The pairs at one revision of the timeline that the client's restore count names. */
+    record Version(PairTree tree, NavigableMap<Bytes, KeyValue> pairs, long revision, long restoreCount) {
         static Version of(PairTree tree, long revision, long restoreCount) {
-            return new Version(tree, new Snapshot(revision, PairMap.of(tree, CachedPair::pair)), restoreCount);
-        }
-
-        long revision() {
-            return snapshot.revision();
+            return new Version(tree, PairMap.of(tree, CachedPair::pair), revision, restoreCount);
         }
 
         /** Keeps the map if nothing has changed, so that readers can keep what they have derived from it. */
-        Version next(PairTree changed, long revision) {
+        Version next(PairTree changed, long reached) {
             return changed.equals(tree)
-                    ? new Version(tree, new Snapshot(revision, snapshot.pairs()), restoreCount)
-                    : of(changed, revision, restoreCount);
+                    ? new Version(tree, pairs, reached, restoreCount)
+                    : of(changed, reached, restoreCount);
         }
     }
 
@@ -48,8 +44,8 @@ final class CacheContents {
         return shown;
     }
 
-    long followedRevision() {
-        return followed.revision();
+    Version followed() {
+        return followed;
     }
 
     boolean mayShowLease(long leaseId) {
@@ -67,7 +63,7 @@ final class CacheContents {
                 changes.add(new WatchEvent(false, pair, previous));
             }
         }
-        for (KeyValue previous : followed.snapshot.pairs().values()) {
+        for (KeyValue previous : followed.pairs.values()) {
             if (tree.find(previous.key()) == null) {
                 changes.add(
                         new WatchEvent(true, new KeyValue(previous.key(), Bytes.EMPTY, 0, revision, 0, 0), previous));

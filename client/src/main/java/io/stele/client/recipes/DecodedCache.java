@@ -13,11 +13,11 @@ import java.util.function.Function;
  * reads of that value.
  */
 public final class DecodedCache<T> {
-    private final PrefixCache cache;
+    private final CacheFollower cache;
     private final Function<KeyValue, T> decoder;
     private final Function<CachedPair, T> toValue;
 
-    DecodedCache(PrefixCache cache, Function<KeyValue, T> decoder) {
+    DecodedCache(CacheFollower cache, Function<KeyValue, T> decoder) {
         this.cache = cache;
         this.decoder = Objects.requireNonNull(decoder);
         toValue = pair -> pair.decode(decoder).orElseThrow();

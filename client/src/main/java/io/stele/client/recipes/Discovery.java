@@ -17,7 +17,7 @@ public final class Discovery implements AutoCloseable {
     private final int prefixLength;
     private final Consumer<SortedMap<String, Bytes>> listener;
     private final Notifications notifications;
-    private final PrefixCache cache;
+    private final CacheFollower cache;
     private SortedMap<String, Bytes> reported = Collections.emptySortedMap();
     private volatile Listing listing = new Listing(PairTree.EMPTY, Collections.emptySortedMap());
     private boolean isReportDue;
@@ -29,7 +29,8 @@ public final class Discovery implements AutoCloseable {
         this.listener = listener;
         notifications = new Notifications(Internals.scheduler(client), "the discovery of " + service);
         synchronized (this) {
-            cache = PrefixCache.start(client, prefix, event -> onChange());
+            cache = new CacheFollower(client, prefix, event -> onChange(), null);
+            cache.start();
         }
     }
 
@@ -54,7 +55,7 @@ public final class Discovery implements AutoCloseable {
             return last.instances;
         }
         SortedMap<String, Bytes> instances = new TreeMap<>();
-        version.snapshot().pairs().forEach((key, pair) -> {
+        version.pairs().forEach((key, pair) -> {
             String name = key.from(prefixLength).utf8();
             if (!name.contains("/")) {
                 instances.put(name, pair.value());

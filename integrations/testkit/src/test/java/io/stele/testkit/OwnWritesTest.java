@@ -19,6 +19,8 @@ import io.stele.client.KeyValue;
 import io.stele.client.Op;
 import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
+import io.stele.client.WatchEvent;
+import io.stele.client.WatchOptions;
 import io.stele.client.recipes.DecodedCache;
 import io.stele.client.recipes.PrefixCache;
 import java.time.Duration;
@@ -27,16 +29,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cache shows each kind of its own client's writes at once, on whichever thread it is read. */
 @Tag("slow")
 @ExtendWith(SteleExtension.class)
 final class OwnWritesTest {
+    private static final int KEY_COUNT = 1000;
+    private static final String PADDING = " ".repeat(1000);
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldShowEveryKindOfWrite(boolean isWatchHeldUp, SteleClient client) {
@@ -81,6 +90,96 @@ final class OwnWritesTest {
         } finally {
             listener.complete(null);
         }
+    }
+
+    /** Held up by its listener, the cache opens a second watch. With both watch threads held up, it reads. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldTransferOnlyWhatHasChanged(boolean hasSelector, boolean areAllWatchesHeldUp, EmbeddedStele stele)
+            throws Exception {
+        String prefix = "only-" + hasSelector + areAllWatchesHeldUp + "/";
+        GetOptions all = GetOptions.DEFAULT.withPrefix();
+        SplittableRandom random = new SplittableRandom(prefix.hashCode());
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        AtomicBoolean isHolding = new AtomicBoolean();
+        Consumer<WatchEvent> listener = event -> {
+            if (isHolding.get()) {
+                release.join();
+            }
+        };
+        try (Proxy proxy = new Proxy(stele.endpoint(0));
+                SteleClient other = stele.connect();
+                SteleClient client = SteleClient.connect(new ClientContext().endpoints(proxy.endpoint()))) {
+            other.blocking().createIndex(IndexDefinition.json(prefix.replace("/", ""), prefix, ""));
+            for (int i = 0; i < KEY_COUNT; i += 100) {
+                Op[] puts = IntStream.range(i, i + 100)
+                        .mapToObj(n -> Op.put(key(prefix, n), value(random)))
+                        .toArray(Op[]::new);
+                other.kv().txn().then(puts).commit().join();
+            }
+            try (PrefixCache cache = (hasSelector
+                            ? PrefixCache.open(client, prefix, "app=web", listener)
+                            : PrefixCache.open(client, prefix, listener))
+                    .join()) {
+                long listingBytes = proxy.byteCount();
+                assertTrue(listingBytes > KEY_COUNT * PADDING.length() / 2, "the client uses the proxy");
+                isHolding.set(true);
+                if (areAllWatchesHeldUp) {
+                    WatchOptions options = WatchOptions.DEFAULT.withPrefix().withNonBlockingListener();
+                    client.watch(Bytes.of(prefix), options, events -> release.join())
+                            .created()
+                            .join();
+                }
+                for (int step = 0; step < 24; step++) {
+                    change(other, prefix, random);
+                    change(client, prefix, random);
+                    assertEquals(
+                            other.blocking()
+                                    .get(Bytes.of(prefix), hasSelector ? all.withSelector("app=web") : all)
+                                    .pairs(),
+                            List.copyOf(cache.snapshot().pairs().values()),
+                            "step " + step);
+                }
+                long bytes = proxy.byteCount() - listingBytes;
+                assertTrue(bytes < listingBytes / 2, bytes + " bytes, and a listing has " + listingBytes);
+            } finally {
+                release.complete(null);
+            }
+        }
+    }
+
+    private static void change(SteleClient client, String prefix, SplittableRandom random) {
+        BlockingClient kv = client.blocking();
+        int first = random.nextInt(KEY_COUNT);
+        Bytes key = key(prefix, first);
+        switch (random.nextInt(5)) {
+            case 0 -> kv.delete(key);
+            case 1 -> kv.delete(key, DeleteOptions.DEFAULT.withRange(key(prefix, first + 1 + random.nextInt(9))));
+            case 2 ->
+                client.kv()
+                        .txn()
+                        .then(
+                                Op.put(key.plus("+"), value(random)),
+                                Op.delete(key),
+                                Op.delete(key(prefix, (first + 1 + random.nextInt(99)) % KEY_COUNT)),
+                                Op.put(Bytes.of("outside"), key))
+                        .commit()
+                        .join();
+            case 3 -> {
+                long lease = kv.grant(600).leaseId();
+                kv.put(key, value(random), PutOptions.DEFAULT.withLease(lease));
+                kv.revoke(lease);
+            }
+            default -> kv.put(key, value(random));
+        }
+    }
+
+    private static Bytes key(String prefix, int number) {
+        return Bytes.of(prefix + (10_000 + number));
+    }
+
+    private static Bytes value(SplittableRandom random) {
+        return Bytes.of("{\"app\":\"" + (random.nextInt(4) == 0 ? "db" : "web") + "\",\"x\":[" + PADDING + "]}");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A loopback TCP proxy that a test can cut, pause or point at another server, or have delay one request. */
 final class Proxy implements AutoCloseable {
@@ -16,6 +17,8 @@ final class Proxy implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, LOOPBACK);
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong byteCount = new AtomicLong();
 
     /** 0 while connections are refused. */
     private int targetPort;
@@ -40,6 +43,11 @@ final class Proxy implements AutoCloseable {
 
     String endpoint() {
         return "127.0.0.1:" + listener.getLocalPort();
+    }
+
+    /** The bytes that have arrived from either side. */
+    long byteCount() {
+        return byteCount.get();
     }
 
     synchronized void forwardTo(String target) {
@@ -154,6 +162,7 @@ final class Proxy implements AutoCloseable {
                 to.setTcpNoDelay(true);
                 byte[] buffer = new byte[8192];
                 for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
+                    byteCount.addAndGet(length);
                     if (isFromClient) {
                         awaitTurn();
                     }
