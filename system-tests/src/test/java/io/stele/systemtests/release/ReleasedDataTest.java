@@ -22,6 +22,7 @@ import io.stele.client.recipes.WorkQueue;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.server.cli.Main;
+import io.stele.server.node.lineage.LineageFile;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;
@@ -107,6 +108,19 @@ class ReleasedDataTest {
             assertReserves(queue.deadLetters(), "dead", 1);
         }
         assertEquals(origin, origin(data));
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_7_0")
+    void shouldReadWhatARecoveryHasSuperseded(Release release) throws Exception {
+        release.unpack("recovered.zip", directory);
+        try (FileStore files = DiskFileStore.openExisting(directory)) {
+            var superseded = new LineageFile(files).read().superseded();
+            assertEquals(1, superseded.size());
+            assertEquals(2, superseded.get(0).members().size());
+            assertEquals(
+                    ClusterOrigin.Status.SETTLED, superseded.get(0).origin().status());
+        }
     }
 
     private static ClusterOrigin origin(Path data) {
