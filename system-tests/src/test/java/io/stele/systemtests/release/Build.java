@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A built checkout of Stele, with the class path of each program that the upgrade check runs. */
-record Build(String name, Path home, String serverPath, String ctlPath, String loadPath) {
+/** A built checkout, with the class path of each program that the upgrade check runs. Only a release has a version. */
+record Build(String name, String version, Path home, String serverPath, String ctlPath, String loadPath) {
     Program stele() {
         return Program.java(home, serverPath, Program.SERVER_MAIN);
     }

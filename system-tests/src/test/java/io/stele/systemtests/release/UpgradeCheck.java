@@ -49,7 +49,7 @@ public final class UpgradeCheck {
         }
     }
 
-    /** Arguments: a scratch directory, the release's feature level, then home and class paths of each build. */
+    /** Arguments: a work directory, the release's feature level and version, and each build's home and class paths. */
     public static void main(String[] args) throws Exception {
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -61,8 +61,8 @@ public final class UpgradeCheck {
         UpgradeCheck check = new UpgradeCheck(
                 Path.of(args[0]),
                 Integer.parseInt(args[1]),
-                new Build("released", Path.of(args[2]), args[3], args[4], args[5]),
-                new Build("new", Path.of(args[6]), args[7], args[8], args[9]));
+                new Build("released", args[2], Path.of(args[3]), args[4], args[5], args[6]),
+                new Build("new", "", Path.of(args[7]), args[8], args[9], args[10]));
         check.start();
         check.upgrade();
         check.finish();

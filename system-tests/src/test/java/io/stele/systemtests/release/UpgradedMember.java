@@ -10,8 +10,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -26,6 +28,8 @@ final class UpgradedMember {
     private final ProcessCluster cluster;
     private final int index;
     private final Path log;
+    private final Set<String> knownErrors = new HashSet<>();
+    private String version;
     private SteleClient client;
 
     UpgradedMember(ProcessCluster cluster, int index) {
@@ -44,6 +48,7 @@ final class UpgradedMember {
                 "--- starting the " + build.name() + " build\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
+        version = build.version();
         cluster.launch(index, build.stele());
     }
 
@@ -52,9 +57,17 @@ final class UpgradedMember {
         client = SteleClient.connect(new ClientContext().endpoints(endpoint).cluster(false));
     }
 
-    void stop() throws InterruptedException {
+    void stop() throws InterruptedException, IOException {
         client.close();
-        UpgradeCheck.check(cluster.node(index).stop() == 0, name + " did not stop cleanly");
+        int linesBefore = Files.readAllLines(log).size();
+        int exitCode = cluster.node(index).stop();
+        List<String> logged = Files.readAllLines(log).stream().skip(linesBefore).toList();
+        if (KnownFailure.isCrashOnStop(version, exitCode, logged)) {
+            System.out.println("known failure: " + KnownFailure.CRASH_ON_STOP);
+            knownErrors.addAll(logged);
+        } else {
+            UpgradeCheck.check(exitCode == 0, name + " did not stop cleanly, but with exit code " + exitCode);
+        }
     }
 
     void kill() {
@@ -78,7 +91,7 @@ final class UpgradedMember {
 
     List<String> loggedErrors() throws IOException {
         return Files.readAllLines(log).stream()
-                .filter(line -> line.contains(" ERROR "))
+                .filter(line -> line.contains(" ERROR ") && !knownErrors.contains(line))
                 .toList();
     }
 
