@@ -313,7 +313,7 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
-                    .lineageProbe(isScratch ? null : new LineageInquiry(peers.dialer()))
+                    .lineageQuery(isScratch ? null : new LineageInquiry(peers.dialer()))
                     .leaderPriority(settings.leaderPriority())
                     .inviting(settings.inviting())
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)

@@ -3,7 +3,7 @@ package io.stele.storage.wal;
 import java.util.SplittableRandom;
 
 /**
- * The bootstrap, restore or forced recovery from which a data directory's history descends. The cluster ID cannot tell
+ * The bootstrap, restore or forced recovery from which a data directory's timeline descends. The cluster ID cannot tell
  * that, because it follows from names and addresses.
  *
  * @param id a random number of {@link #ID_BITS} bits; 0 if none was drawn
@@ -25,7 +25,7 @@ public record ClusterOrigin(long id, Status status) {
 
     /** The codes are stored and sent to peers. */
     public enum Status {
-        /** A release without origins has taken part in the history, so other members may have no ID or another. */
+        /** A release without origins has taken part in the timeline, so other members may have no ID or another. */
         LEGACY(0),
         /** The member has accepted no write yet, and takes the origin of its leader. */
         PROVISIONAL(1),
@@ -76,7 +76,7 @@ public record ClusterOrigin(long id, Status status) {
         return status == Status.LEGACY;
     }
 
-    /** Whether both name the same history. */
+    /** Whether both name the same timeline. */
     public boolean matches(ClusterOrigin other) {
         return (id != 0 && id == other.id) || (isLegacy() && other.isLegacy());
     }

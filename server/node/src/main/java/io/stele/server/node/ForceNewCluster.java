@@ -8,7 +8,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
@@ -73,7 +73,7 @@ final class ForceNewCluster {
                             + " writes; use another member or restore a snapshot");
         }
         supersede(config);
-        metadata.saveOrigin(origin); // before the state, so that no crash leaves the new history under the old origin
+        metadata.saveOrigin(origin); // before the state, so that no crash leaves the new timeline under the old origin
         if (membership.memberIds().length > 1) {
             machine.members().keepOnly(memberId);
             StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
@@ -99,7 +99,7 @@ final class ForceNewCluster {
 
     /** Before the origin changes, because a crash would then lose the one that is superseded. */
     private void supersede(ServerConfig config) {
-        MemberHistory former = OwnHistory.of(config.cluster(), metadata, machine, List.of());
+        MemberTimeline former = OwnTimeline.of(config.cluster(), metadata, machine, List.of());
         lineage.save(new LineageReport(former, lineage.read().after(former)));
         if (former.isCopy() && former.members().size() > 1) {
             LOG.warn(

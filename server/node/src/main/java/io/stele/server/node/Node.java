@@ -25,7 +25,7 @@ import io.stele.server.node.leadership.WarmUpPolicy;
 import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.LineageCheck;
@@ -140,8 +140,8 @@ public final class Node implements AutoCloseable {
         List<MemberRecord> seedMembers = storage.seedMembers();
         LineageFile file = storage.lineage();
         return new LineageCheck(
-                isOlderRelease ? null : context.lineageProbe,
-                () -> OwnHistory.of(cluster, metadata, state.machine(), seedMembers),
+                isOlderRelease ? null : context.lineageQuery,
+                () -> OwnTimeline.of(cluster, metadata, state.machine(), seedMembers),
                 isOlderRelease ? Lineage.NONE : file.read(),
                 report -> {
                     file.stage(report);
@@ -297,13 +297,13 @@ public final class Node implements AutoCloseable {
         return state.lostReason() != null;
     }
 
-    /** This member's history and lineage, at most a few seconds old; any thread. */
+    /** This member's timeline and lineage, at most a few seconds old; any thread. */
     public LineageReport lineage() {
         return lineage.published();
     }
 
-    /** What the peer port answers to a probe; for the simulator, on the thread that runs the agents. */
-    public LineageReport answerProbe(MemberHistory sender) {
+    /** What the peer port answers to a lineage query; for the simulator, on the thread that runs the agents. */
+    public LineageReport answerQuery(MemberTimeline sender) {
         return isOlderRelease
                 ? LineageReport.ofOlderRelease(identity.clusterId(), identity.memberId())
                 : lineage.answer(sender, time.nanoTime());

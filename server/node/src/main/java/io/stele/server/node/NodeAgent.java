@@ -313,7 +313,7 @@ public final class NodeAgent implements Agent {
         for (int i = 0; i < count; i++) {
             log.tick();
         }
-        handshake.probeSilentLeader();
+        handshake.pingSilentLeader();
         areTimersDue = true;
         return 1;
     }

@@ -10,7 +10,7 @@ import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.SpaceListener;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.diagnostics.RequestTraces;
-import io.stele.server.node.lineage.LineageProbe;
+import io.stele.server.node.lineage.LineageQuery;
 import io.stele.server.node.platform.ThreadUsage;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
@@ -38,7 +38,7 @@ public final class NodeContext {
     Supplier<Joining> joining = () -> {
         throw new IllegalStateException("no cluster to join is configured");
     };
-    LineageProbe lineageProbe;
+    LineageQuery lineageQuery;
     NanoClock clock;
     NanoClock cpuClock = () -> 0;
     Supplier<ThreadUsage> threadUsage = () -> ThreadUsage.UNKNOWN;
@@ -101,9 +101,9 @@ public final class NodeContext {
         return this;
     }
 
-    /** How the node probes its peers' addresses; null for a node that sends no probes. */
-    public NodeContext lineageProbe(LineageProbe value) {
-        lineageProbe = value;
+    /** How the node asks its peers' addresses for their lineage; null for a node that asks none. */
+    public NodeContext lineageQuery(LineageQuery value) {
+        lineageQuery = value;
         return this;
     }
 

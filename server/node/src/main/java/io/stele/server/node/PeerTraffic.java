@@ -216,7 +216,7 @@ final class PeerTraffic implements PeerHandler {
             case ProvisionalPeerDecoder.TEMPLATE_ID ->
                 !origins.isRefused(from); // a moved member may need it for its handshake
             case SnapshotChunkDecoder.TEMPLATE_ID ->
-                PeerAdmission.admitsSnapshot(handshake.standing(), origins.reportOf(from));
+                PeerAdmission.admitsSnapshot(handshake.self(), origins.reportOf(from));
             default -> origins.isAdmitted(from);
         };
     }
@@ -237,7 +237,7 @@ final class PeerTraffic implements PeerHandler {
 
     private void admit(Message message, long nowNs) {
         long from = message.from();
-        Verdict verdict = PeerAdmission.RULES.decide(handshake.standing(), origins.reportOf(from), message, hasSpace());
+        Verdict verdict = PeerAdmission.RULES.decide(handshake.self(), origins.reportOf(from), message, hasSpace());
         switch (verdict) {
             case STEP -> step(message, message.entryCount(), nowNs);
             case STEP_WITHOUT_ENTRIES -> step(message, 0, nowNs);

@@ -4,7 +4,7 @@ import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.node.Joining;
 import io.stele.server.node.lineage.LineageReport;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.util.ArrayList;
@@ -56,15 +56,15 @@ public final class Testbed {
         return host;
     }
 
-    /** The peer TCP ports, for {@code NodeContext.lineageProbe}. The process that advertises a URL answers at once. */
-    public CompletableFuture<LineageReport> probe(List<String> peerUrls, MemberHistory sender) {
+    /** The peer TCP ports, for {@code NodeContext.lineageQuery}. The process that advertises a URL answers at once. */
+    public CompletableFuture<LineageReport> query(List<String> peerUrls, MemberTimeline sender) {
         return CompletableFuture.completedFuture(hosts.stream()
                 .filter(host -> host.node() != null
                         && !Collections.disjoint(host.node().lineage().member().peerUrls(), peerUrls)
                         && faults.isConnected(sender.memberId(), host.memberId())
                         && faults.isConnected(host.memberId(), sender.memberId()))
                 .findFirst()
-                .map(host -> host.node().answerProbe(sender))
+                .map(host -> host.node().answerQuery(sender))
                 .orElse(null));
     }
 

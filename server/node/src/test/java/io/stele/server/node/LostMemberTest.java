@@ -9,7 +9,7 @@ import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.storage.file.FileStore;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.MemberOperation;
@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The old members return after m1 has begun a new cluster without them. */
 @Tag("slow")
 final class LostMemberTest {
-    /** A peer counts as silent, and is then probed twice. */
-    private static final int PROBED_ROUNDS = 7_000;
+    /** A peer counts as silent, and is then queried twice. */
+    private static final int QUERIED_ROUNDS = 7_000;
 
     @AutoClose
     private SimCluster cluster;
@@ -75,7 +75,7 @@ final class LostMemberTest {
         cutOffId = m1.id();
         m1.kill();
         recover(m1);
-        cluster.rounds(PROBED_ROUNDS);
+        cluster.rounds(QUERIED_ROUNDS);
         assertEquals("ok", m2.putNow("owner", "old, later"));
         cutOffId = 0;
         awaitLost(m2, m3);
@@ -83,7 +83,7 @@ final class LostMemberTest {
         m2.kill();
         recover(m2);
         m2.killAndStart();
-        cluster.rounds(PROBED_ROUNDS);
+        cluster.rounds(QUERIED_ROUNDS);
         assertEquals("old, later", m2.getNow("owner", false));
     }
 
@@ -115,7 +115,7 @@ final class LostMemberTest {
     }
 
     @Test
-    void shouldStopTheMembersOfBothHistoriesAfterTwoRecoveries() {
+    void shouldStopTheMembersOfBothTimelinesAfterTwoRecoveries() {
         recoverWithoutTheOthers();
         Member joined = rejoin("m2");
         m1.kill();
@@ -163,22 +163,22 @@ final class LostMemberTest {
         m1.kill();
         m1.featureLevel = FeatureLevel.CURRENT;
         recover(m1);
-        cluster.rounds(PROBED_ROUNDS);
+        cluster.rounds(QUERIED_ROUNDS);
         assertEquals(2, refusedPeers(m1));
         m2.kill();
         m3.kill();
-        cluster.rounds(2 * PROBED_ROUNDS);
+        cluster.rounds(2 * QUERIED_ROUNDS);
         assertEquals(0, refusedPeers(m1));
     }
 
     @Test
     void shouldStopForAnotherClusterOnlyIfItWasRestoredInAMembersPlace() {
         begin(FeatureLevel.CURRENT);
-        MemberHistory former = m1.node.lineage().member();
+        MemberTimeline former = m1.node.lineage().member();
         m1.kill();
         elsewhere = new SimCluster(1);
         Member other = elsewhere.leader();
-        leadAllProbesTo(other);
+        leadAllQueriesTo(other);
         assertEquals("ok", m2.putNow("owner", "still"));
         assertEquals(1, refusedPeers(m2));
 
@@ -198,24 +198,24 @@ final class LostMemberTest {
         copy.host.restore(m1.host.image());
         copy.peerHost = address;
         elsewhere.forcesNew = true;
-        elsewhere.lineageProbe = cluster.lineageProbe;
+        elsewhere.lineageQuery = cluster.lineageQuery;
         copy.start();
         assertEquals("ok", elsewhere.leader().putNow("owner", "staging"));
-        elsewhere.rounds(PROBED_ROUNDS);
+        elsewhere.rounds(QUERIED_ROUNDS);
         assertEquals(0, refusedPeers(m2));
 
-        leadAllProbesTo(copy);
+        leadAllQueriesTo(copy);
         cluster.members.forEach(member -> assertEquals("old", member.getNow("owner", false)));
     }
 
     @Test
     void shouldIgnoreARecoveryThatCrashedBeforeItChangedTheOrigin() {
         begin(FeatureLevel.CURRENT);
-        MemberHistory former = m1.node.lineage().member();
+        MemberTimeline former = m1.node.lineage().member();
         cluster.members.forEach(Member::kill);
         saveRecovery(m1, former);
         cluster.members.forEach(Member::start);
-        cluster.rounds(PROBED_ROUNDS);
+        cluster.rounds(QUERIED_ROUNDS);
         cluster.members.forEach(member -> assertEquals("old", member.getNow("owner", false)));
     }
 
@@ -232,8 +232,8 @@ final class LostMemberTest {
         m3 = cluster.members.get(2);
         assertEquals("ok", cluster.leader().putNow("owner", "old"));
         cluster.until("m1 reports its origin and level", () -> {
-            MemberHistory history = m1.node.lineage().member();
-            return !history.origin().isProvisional() && history.featureLevel() == level;
+            MemberTimeline timeline = m1.node.lineage().member();
+            return !timeline.origin().isProvisional() && timeline.featureLevel() == level;
         });
     }
 
@@ -253,22 +253,22 @@ final class LostMemberTest {
     private Member rejoin(String name) {
         assertEquals("ok", m1.change(MemberOperation.ADD, 0, "http://" + name + ":2380"));
         Member joined = cluster.join(name, m1.idOf(name));
-        cluster.rounds(PROBED_ROUNDS);
+        cluster.rounds(QUERIED_ROUNDS);
         assertEquals("ok", joined.putNow("owner", "new"));
         return joined;
     }
 
-    private static void saveRecovery(Member stopped, MemberHistory former) {
+    private static void saveRecovery(Member stopped, MemberTimeline former) {
         try (FileStore files = stopped.disk.mount()) {
             new LineageFile(files).save(new LineageReport(former, Lineage.NONE.after(former)));
         }
     }
 
-    private void leadAllProbesTo(Member other) {
-        cluster.lineageProbe = (urls, sender) -> CompletableFuture.completedFuture(other.node.answerProbe(sender));
+    private void leadAllQueriesTo(Member other) {
+        cluster.lineageQuery = (urls, sender) -> CompletableFuture.completedFuture(other.node.answerQuery(sender));
         m2.restart();
         m3.restart();
-        cluster.rounds(PROBED_ROUNDS);
+        cluster.rounds(QUERIED_ROUNDS);
     }
 
     private void awaitLost(Member... members) {

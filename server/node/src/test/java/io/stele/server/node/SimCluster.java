@@ -21,7 +21,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.diagnostics.RequestTraces;
-import io.stele.server.node.lineage.LineageProbe;
+import io.stele.server.node.lineage.LineageQuery;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.sim.SimHost;
 import io.stele.server.sim.SimThread;
@@ -160,7 +160,7 @@ public final class SimCluster implements AutoCloseable {
                     .featureLevel(featureLevel)
                     .leaseCheckpointMs(leaseCheckpointMs)
                     .leaderPriority(leaderPriority)
-                    .lineageProbe(lineageProbe)
+                    .lineageQuery(lineageQuery)
                     .trace(trace)
                     .requestTraces(traces)
                     .backup(backups.apply(name))
@@ -380,7 +380,7 @@ public final class SimCluster implements AutoCloseable {
     /** This and the following settings apply from a member's next start. */
     AutoCompaction autoCompaction = AutoCompaction.OFF;
 
-    LineageProbe lineageProbe;
+    LineageQuery lineageQuery;
 
     public MemberRules rules = MemberRules.DEFAULT;
 
@@ -436,7 +436,7 @@ public final class SimCluster implements AutoCloseable {
         this.quotaBytes = quotaBytes;
         testbed = new Testbed(count, () -> nowNs, networkFaults);
         network = testbed.network();
-        lineageProbe = testbed::probe;
+        lineageQuery = testbed::query;
         testbed.initialHosts().forEach(host -> members.add(new Member(host)));
         members.forEach(setUp);
         members.forEach(Member::start);

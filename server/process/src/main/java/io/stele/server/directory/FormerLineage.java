@@ -6,7 +6,7 @@ import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageDescriptor;
 import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.SetAsideStates;
 import io.stele.storage.file.DiskFileStore;
@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the history that a restore supersedes, in what its host has left of the former member. Damage there is a reason
- * to restore, so it only causes a warning. {@code peerUrls} are those of the restored member.
+ * Finds the timeline that a restore supersedes, in what its host has left of the former member. Damage there is a
+ * reason to restore, so it only causes a warning. {@code peerUrls} are those of the restored member.
  */
 public final class FormerLineage {
     private static final Logger LOG = LoggerFactory.getLogger(FormerLineage.class);
@@ -39,7 +39,7 @@ public final class FormerLineage {
             return Lineage.NONE;
         }
         try (FileStore files = DiskFileStore.openExisting(directory)) {
-            MemberHistory former = withMembers(identity(files), files, directory);
+            MemberTimeline former = withMembers(identity(files), files, directory);
             return new LineageFile(files).read().after(former.at(peerUrls));
         } catch (StorageException | UnsupportedVersionException e) {
             warn(directory, e);
@@ -78,19 +78,19 @@ public final class FormerLineage {
         }
     }
 
-    private static MemberHistory identity(FileStore files) {
+    private static MemberTimeline identity(FileStore files) {
         try (MemberMetadata metadata = MemberMetadata.open(files)) {
-            return MemberHistory.of(metadata.clusterId(), metadata.origin(), metadata.memberId());
+            return MemberTimeline.of(metadata.clusterId(), metadata.origin(), metadata.memberId());
         }
     }
 
-    private static MemberHistory withMembers(MemberHistory member, FileStore files, Path directory) {
+    private static MemberTimeline withMembers(MemberTimeline member, FileStore files, Path directory) {
         PageStoreContext context = new PageStoreContext().fileName(SetAsideStates.pageFile(files));
         if (!files.exists(context.fileName())) {
             return member;
         }
         try (PageStore store = PageStore.open(files, context)) {
-            return new MemberHistory(
+            return new MemberTimeline(
                     member.clusterId(),
                     member.origin(),
                     member.memberId(),

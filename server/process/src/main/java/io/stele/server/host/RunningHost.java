@@ -4,7 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ConfigException;
 import io.stele.server.directory.FormerLineage;
 import io.stele.server.node.Node;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +84,7 @@ public final class RunningHost implements AutoCloseable {
 
     /** Once for each start, because an operator may update the member list before a move. */
     private void publish(Node node) throws IOException {
-        MemberHistory own = node.lineage().member();
+        MemberTimeline own = node.lineage().member();
         if (!isPublished
                 && own.peerUrls().stream().anyMatch(url -> !own.listsAt(own.memberId(), List.of(url)))
                 && new LocalAdmin(host).publish()) {

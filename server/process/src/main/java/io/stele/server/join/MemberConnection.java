@@ -6,7 +6,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.Version;
 import io.stele.server.node.lineage.LineageDescriptor;
 import io.stele.server.node.lineage.LineageReport;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.Survivor;
 import io.stele.storage.wal.ClusterOrigin;
@@ -183,7 +183,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /** Needs the peer port. An older release is sent no request. */
-    LineageReport lineage(MemberHistory sender) throws IOException {
+    LineageReport lineage(MemberTimeline sender) throws IOException {
         if (wireVersion < LINEAGE_SCHEMA_VERSION) {
             return LineageReport.ofOlderRelease(clusterId, memberId);
         }

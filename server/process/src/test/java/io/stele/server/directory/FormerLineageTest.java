@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.lineage.Lineage;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ final class FormerLineageTest {
     private Path directory;
 
     private Path hostRecord;
-    private MemberHistory peer;
+    private MemberTimeline peer;
 
     @BeforeEach
     void leaveAStoppedMember() throws IOException {

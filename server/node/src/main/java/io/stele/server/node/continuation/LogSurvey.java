@@ -139,13 +139,13 @@ public final class LogSurvey {
 
     /** Until the origin is settled, the log has no writes, and its terms may be those of another bootstrap. */
     private MemberReport ownReport() {
-        boolean hasHistory = !log.awaitsOrigin();
+        boolean isSettled = !log.awaitsOrigin();
         return new MemberReport(
                 raft.memberId(),
                 raft.term(),
-                hasHistory ? log.durableEnd() : LogEnd.EMPTY,
+                isSettled ? log.durableEnd() : LogEnd.EMPTY,
                 log.voteFloor(),
-                hasHistory && !state.isFenced() && raft.membership().isVoter(raft.memberId()),
+                isSettled && !state.isFenced() && raft.membership().isVoter(raft.memberId()),
                 hasLeader());
     }
 

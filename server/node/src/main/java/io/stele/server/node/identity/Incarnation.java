@@ -84,7 +84,7 @@ public record Incarnation(long stored, long used) {
 
     /**
      * Whether a number that a peer told while it was provisional can show that its new process runs on an old disk. A
-     * disk that has joined a history since is no older. Its number is lower only if it is from another bootstrap.
+     * disk that has joined a timeline since is no older. Its number is lower only if it is from another bootstrap.
      * A peer that knows of its rollback has reset its number, and needs the old one at each start to rise above it.
      *
      * @param peerLostTerm see {@link #countsAnswer}

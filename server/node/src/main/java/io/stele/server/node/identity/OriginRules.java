@@ -16,13 +16,13 @@ import io.stele.storage.wal.ClusterOrigin.Status;
 public final class OriginRules {
     private OriginRules() {}
 
-    /** The origin of a member that knows an entry of its history to be committed. */
+    /** The origin of a member that knows an entry of its timeline to be committed. */
     public static ClusterOrigin afterCommit(ClusterOrigin origin) {
         return origin.isProvisional() ? origin.with(Status.SETTLED) : origin;
     }
 
     /** Whether a member may still take this origin. */
-    public static boolean mayAdopt(Standing self, ClusterOrigin other) {
+    public static boolean mayAdopt(LocalMember self, ClusterOrigin other) {
         return self.nextOrigin().isProvisional()
                 && (!self.hasCommitted() || self.origin().matches(other));
     }
@@ -32,11 +32,11 @@ public final class OriginRules {
      * member brings entries into the legacy origin only if the peer is empty or has this cluster's data. Having met a
      * member of that name is no proof of that.
      */
-    public static ClusterOrigin beside(Standing self, PeerOrigin peer) {
+    public static ClusterOrigin beside(LocalMember self, PeerOrigin peer) {
         ClusterOrigin own = self.nextOrigin();
         ClusterOrigin other = peer.origin();
         if (own.isLegacy()) {
-            return other.status() == Status.SETTLED && !own.matches(other) && !self.hasHistory() ? other : own;
+            return other.status() == Status.SETTLED && !own.matches(other) && !self.hasData() ? other : own;
         }
         if (other.isLegacy() && own.matches(other)) {
             return other;
@@ -47,12 +47,12 @@ public final class OriginRules {
         if (peer.isOlderRelease() && (peer.isBlank() || own.isTagOf(peer.olderReleaseIncarnation()))) {
             return own.with(Status.LEGACY);
         }
-        boolean hasEntries = self.lastIndex() >= self.firstIndex() && self.hasHistory();
+        boolean hasEntries = self.lastIndex() >= self.firstIndex() && self.hasData();
         return mayAdopt(self, other) && !hasEntries && (peer.isOlderRelease() || peer.isBlank()) ? other : own;
     }
 
     /** Whether the member could go back to an older release, which its peers recognize by its incarnation's tag. */
-    public static boolean usesTag(Standing self) {
+    public static boolean usesTag(LocalMember self) {
         return self.origin().status() == Status.SETTLED && self.allowsOlderReleases();
     }
 }

@@ -6,7 +6,7 @@ import io.stele.consensus.log.Entry;
 import java.util.EnumSet;
 
 /**
- * Decides whether a peer's message reaches Raft, from the member's standing and the message alone. The first
+ * Decides whether a peer's message reaches Raft, from the member's own state and the message alone. The first
  * {@link Rule} that applies gives the verdict. Deciding changes nothing and allocates nothing.
  */
 public final class PeerAdmission {
@@ -27,7 +27,7 @@ public final class PeerAdmission {
     }
 
     enum Rule {
-        /** An index and a term identify an entry only within one history. */
+        /** An index and a term identify an entry only within one timeline. */
         FOREIGN_PEER(Verdict.DROP),
         /** A settled member leads provisional peers, but neither follows them nor votes for them. */
         FOREIGN_LEADER(Verdict.DROP),
@@ -71,7 +71,7 @@ public final class PeerAdmission {
      * @param peer null before the handshake of the sender's current process
      * @param hasSpace whether the WAL can take entries
      */
-    public Verdict decide(Standing self, PeerOrigin peer, Message message, boolean hasSpace) {
+    public Verdict decide(LocalMember self, PeerOrigin peer, Message message, boolean hasSpace) {
         Relation relation = Relation.of(self.origin(), peer);
         boolean isSame = relation == Relation.SAME;
         boolean isProvisional = self.origin().isProvisional();
@@ -104,7 +104,7 @@ public final class PeerAdmission {
     }
 
     /** Whether the peer's state may replace this member's. A state can hold writes, so it needs a settled origin. */
-    public static boolean admitsSnapshot(Standing self, PeerOrigin peer) {
+    public static boolean admitsSnapshot(LocalMember self, PeerOrigin peer) {
         return !self.origin().isProvisional() && Relation.of(self.origin(), peer) == Relation.SAME;
     }
 
@@ -125,21 +125,21 @@ public final class PeerAdmission {
         return leader.origin().isProvisional() && (leader.leaderTerm() != message.term() || hasCommand);
     }
 
-    private static boolean isNew(Standing self, PeerOrigin leader) {
+    private static boolean isNew(LocalMember self, PeerOrigin leader) {
         return !isSaving(self) && !self.origin().equals(leader.origin()) && OriginRules.mayAdopt(self, leader.origin());
     }
 
-    private static boolean hasOriginFor(Standing self, PeerOrigin leader, Message message) {
+    private static boolean hasOriginFor(LocalMember self, PeerOrigin leader, Message message) {
         return self.nextOrigin().matches(leader.origin())
                 && (message.type() == MessageType.HEARTBEAT || self.origin().equals(leader.origin()));
     }
 
-    private static boolean isSaving(Standing self) {
+    private static boolean isSaving(LocalMember self) {
         return !self.nextOrigin().equals(self.origin());
     }
 
     /** Checks each entry that the leader names. A read index is that of an entry of the leader's own term. */
-    private static boolean contradictsCommitted(Standing self, Message message) {
+    private static boolean contradictsCommitted(LocalMember self, Message message) {
         if (message.type() == MessageType.READ_REPLY) {
             return !message.refused()
                     && contradicts(self.commitIndex(), self.commitTerm(), message.logIndex(), message.term());

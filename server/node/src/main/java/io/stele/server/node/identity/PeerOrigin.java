@@ -3,10 +3,10 @@ package io.stele.server.node.identity;
 import io.stele.storage.wal.ClusterOrigin;
 
 /**
- * What a peer's handshake says about its history.
+ * What a peer's handshake says about its timeline.
  *
  * @param leaderTerm the term in which the peer leads; 0 if it does not
- * @param isBlank whether it is known to have no history
+ * @param isBlank whether it is known to have no timeline
  * @param olderReleaseIncarnation its incarnation number if it runs a release without origins; else 0
  */
 public record PeerOrigin(ClusterOrigin origin, long leaderTerm, boolean isBlank, long olderReleaseIncarnation) {

@@ -3,14 +3,14 @@ package io.stele.server.node.identity;
 import io.stele.consensus.MessageType;
 import io.stele.storage.wal.ClusterOrigin;
 
-/** How a peer's history relates to this member's. */
+/** How a peer's timeline relates to this member's. */
 public enum Relation {
     /** The peer's current process has not reported its origin. */
     UNKNOWN,
     SAME,
     /** One of the two is provisional, and can still take the other's origin. */
     UNDECIDED,
-    /** This member is provisional, and the peer runs a release that would take any log for its own history's. */
+    /** This member is provisional, and the peer runs a release that would take any log for its own timeline's. */
     UNCHECKED,
     /** The peer is empty and has the legacy origin. It takes this member's as soon as its release can store one. */
     EMPTY_LEGACY,

@@ -14,12 +14,12 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes of a {@link LineageReport}, in a probe's reply and in files. Little endian. Readers ignore what follows the
- * last history.
+ * The bytes of a {@link LineageReport}, in a query's reply and in files. Little endian. Readers ignore what follows the
+ * last timeline.
  *
  * <pre>
- *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own history | count superseded ones | lost to, if lost |
- *  history  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
+ *  report   | CRC32C of the rest, 4 | count, 4 | is lost, 4 | own timeline | count superseded ones | lost to, if lost |
+ *  timeline  | cluster ID, 8 | origin ID, 8 | origin status, 4 | feature level, 4 | count, 4 | itself | count members |
  *  member   | length, 4 | a MemberRecord |
  * </pre>
  */
@@ -38,10 +38,10 @@ public final class LineageDescriptor {
         Lineage lineage = report.lineage();
         writer.putInt(lineage.superseded().size());
         writer.putInt(lineage.lostTo() == null ? 0 : 1);
-        writer.putHistory(report.member());
-        lineage.superseded().forEach(writer::putHistory);
+        writer.putTimeline(report.member());
+        lineage.superseded().forEach(writer::putTimeline);
         if (lineage.lostTo() != null) {
-            writer.putHistory(lineage.lostTo());
+            writer.putTimeline(lineage.lostTo());
         }
         byte[] bytes = Arrays.copyOf(writer.out.byteArray(), writer.limit);
         ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN).putInt(checksum(bytes));
@@ -57,25 +57,25 @@ public final class LineageDescriptor {
             }
             int count = count(in, Lineage.SUPERSEDED_MAX);
             boolean isLost = count(in, 1) == 1;
-            MemberHistory own = history(in);
-            List<MemberHistory> superseded = new ArrayList<>();
+            MemberTimeline own = timeline(in);
+            List<MemberTimeline> superseded = new ArrayList<>();
             while (superseded.size() < count) {
-                superseded.add(history(in));
+                superseded.add(timeline(in));
             }
-            return new LineageReport(own, new Lineage(superseded, isLost ? history(in) : null));
+            return new LineageReport(own, new Lineage(superseded, isLost ? timeline(in) : null));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the lineage is cut off", e);
         }
     }
 
-    private void putHistory(MemberHistory history) {
-        putLong(history.clusterId());
-        putLong(history.origin().id());
-        putInt(history.origin().status().code());
-        putInt(history.featureLevel());
-        putInt(history.members().size());
-        putMember(new MemberRecord(history.memberId(), "", history.peerUrls(), List.of()));
-        history.members().forEach(this::putMember);
+    private void putTimeline(MemberTimeline timeline) {
+        putLong(timeline.clusterId());
+        putLong(timeline.origin().id());
+        putInt(timeline.origin().status().code());
+        putInt(timeline.featureLevel());
+        putInt(timeline.members().size());
+        putMember(new MemberRecord(timeline.memberId(), "", timeline.peerUrls(), List.of()));
+        timeline.members().forEach(this::putMember);
     }
 
     private void putMember(MemberRecord member) {
@@ -94,7 +94,7 @@ public final class LineageDescriptor {
         limit += Long.BYTES;
     }
 
-    private static MemberHistory history(ByteBuffer in) {
+    private static MemberTimeline timeline(ByteBuffer in) {
         long clusterId = in.getLong();
         ClusterOrigin origin = new ClusterOrigin(in.getLong(), ClusterOrigin.Status.of(in.getInt()));
         int featureLevel = in.getInt();
@@ -104,7 +104,7 @@ public final class LineageDescriptor {
         while (members.size() < count) {
             members.add(member(in));
         }
-        return new MemberHistory(clusterId, origin, self.memberId(), self.peerUrls(), members, featureLevel);
+        return new MemberTimeline(clusterId, origin, self.memberId(), self.peerUrls(), members, featureLevel);
     }
 
     private static MemberRecord member(ByteBuffer in) {

@@ -23,7 +23,7 @@ public final class LineageFile {
         this.files = files;
     }
 
-    /** Damage does not keep a member from starting: its probes bring the lineage back. */
+    /** Damage does not keep a member from starting: its queries bring the lineage back. */
     public Lineage read() {
         if (!files.exists(NAME)) {
             return Lineage.NONE;

@@ -1,2 +1,2 @@
-/** Which histories a recovery or a restore has superseded, and the rule by which their members stop. */
+/** Which timelines a recovery or a restore has superseded, and the rule by which their members stop. */
 package io.stele.server.node.lineage;

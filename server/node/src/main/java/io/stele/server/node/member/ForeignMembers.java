@@ -1,6 +1,6 @@
 package io.stele.server.node.member;
 
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
@@ -8,22 +8,22 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts and logs the running members of other histories that probes have found. */
+/** Counts and logs the running members of other timelines that queries have found. */
 final class ForeignMembers {
     private static final Logger LOG = LoggerFactory.getLogger(ForeignMembers.class);
     private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Several rounds of probes, so a member that runs stays counted. */
+    /** Several rounds of queries, so a member that runs stays counted. */
     private static final long AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** The sender of a probe chooses its ID. */
+    /** The sender of a query chooses its ID. */
     private static final int COUNT_MAX = 64;
 
     private record PodStatus(long seenNs, long loggedNs) {}
 
     private final Long2ObjectHashMap<PodStatus> statuses = new Long2ObjectHashMap<>();
 
-    void onLostMember(MemberHistory member, long nowNs) {
+    void onLostMember(MemberTimeline member, long nowNs) {
         if (note(member.memberId(), nowNs)) {
             LOG.error(
                     "cluster origin mismatch: member {} of cluster {} still runs, although a recovery or restore has"
@@ -34,7 +34,7 @@ final class ForeignMembers {
         }
     }
 
-    void onOtherCluster(MemberHistory own, MemberHistory other, List<String> peerUrls, long nowNs) {
+    void onOtherCluster(MemberTimeline own, MemberTimeline other, List<String> peerUrls, long nowNs) {
         if (note(other.memberId(), nowNs)) {
             LOG.error(
                     "cluster origin mismatch: member {} of cluster {} (origin {}) runs at the peer URL {} of cluster {}"

@@ -6,9 +6,9 @@ import io.stele.machine.FeatureLevel;
 import io.stele.membership.Membership;
 import io.stele.server.config.Version;
 import io.stele.server.node.identity.Incarnation;
+import io.stele.server.node.identity.LocalMember;
 import io.stele.server.node.identity.OriginRules;
 import io.stele.server.node.identity.PeerOrigin;
-import io.stele.server.node.identity.Standing;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.settings.NodeConfig;
@@ -57,7 +57,7 @@ public final class IncarnationHandshake {
     private final AddressChange address;
     private final OriginCheck origins;
     private final PeerConfigurations configurations = new PeerConfigurations();
-    private final Standing standing;
+    private final LocalMember self;
     private final HandshakeCodec codec;
 
     /** The peers that have answered since the incarnation number became due to rise. */
@@ -98,8 +98,8 @@ public final class IncarnationHandshake {
         acknowledgedBy = peers.acknowledgedBy();
         this.provisionalPeers = provisionalPeers;
         address = new AddressChange(config, state, peers, provisionalPeers, nowNs);
-        standing = new LiveStanding(metadata, log, peers, address, this::isComplete);
-        origins = new OriginCheck(metadata, log, peers, standing);
+        self = new RunningMember(metadata, log, peers, address, this::isComplete);
+        origins = new OriginCheck(metadata, log, peers, self);
         codec = new HandshakeCodec(knowsOrigins());
         if (!knowsOrigins() && metadata.incarnation() == 0) {
             metadata.resetIncarnation();
@@ -119,8 +119,8 @@ public final class IncarnationHandshake {
         return isComplete;
     }
 
-    public Standing standing() {
-        return standing;
+    public LocalMember self() {
+        return self;
     }
 
     /** Observes a Raft message, whether or not it is admitted. */
@@ -222,7 +222,7 @@ public final class IncarnationHandshake {
     }
 
     private boolean lacksTag(long number) {
-        return OriginRules.usesTag(standing) && !metadata.origin().isTagOf(number) && knownIds().length > 1;
+        return OriginRules.usesTag(self) && !metadata.origin().isTagOf(number) && knownIds().length > 1;
     }
 
     /** All member IDs; for a member without state, those of its seed members. */
@@ -232,7 +232,7 @@ public final class IncarnationHandshake {
     }
 
     /** If a silent leader's process has ended, its host rejects this datagram and the election starts early. */
-    public void probeSilentLeader() {
+    public void pingSilentLeader() {
         if (raft.leaderSilentTicks() > NodeConfig.TICKS_PER_HEARTBEAT) {
             sendHandshake(raft.leaderId(), true); // any other handshake would count as an answer
         }
@@ -289,7 +289,7 @@ public final class IncarnationHandshake {
                 .originStatus((short) metadata.origin().status().code())
                 .leads((byte) (raft.isLeader() ? 1 : 0))
                 .lostTerm(isRiseDue && metadata.hasUnboundedVoteFloor() ? metadata.voteFloorTerm() : 0)
-                .hasHistory((byte) (standing.hasHistory() ? 1 : 0));
+                .hasHistory((byte) (self.hasData() ? 1 : 0));
         peers.send(memberId, StreamKind.URGENT, codec.buffer(), 0, codec.length());
     }
 
@@ -365,7 +365,7 @@ public final class IncarnationHandshake {
                         + ", and this process has " + metadata.incarnation());
         }
         // Before it has heard from this member, a peer may withhold what it remembers.
-        if (handshake.asks() == 0 && Incarnation.countsAnswer(standing.lastTerm(), codec.lostTerm())) {
+        if (handshake.asks() == 0 && Incarnation.countsAnswer(self.lastTerm(), codec.lostTerm())) {
             answeredBy.add(memberId);
         }
         warnIfUnheard(memberId, handshake, nowNs);

@@ -3,10 +3,10 @@ package io.stele.server.node.member;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.node.lineage.Lineage;
-import io.stele.server.node.lineage.LineageProbe;
+import io.stele.server.node.lineage.LineageQuery;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.LineageRule;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.transport.PrintableText;
 import java.util.Collections;
@@ -21,18 +21,18 @@ import java.util.function.Supplier;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Sends this member's probes, and acts on what the {@link LineageRule} makes of the answers.
+ * Sends this member's queries, and acts on what the {@link LineageRule} makes of the answers.
  *
- * <p>A member probes each peer once, for its lineage, and then whenever that peer is silent. A lost member of an older
- * release sends no probes, so the new cluster looks for it at its old address.
+ * <p>A member queries each peer once, for its lineage, and then whenever that peer is silent. A lost member of an older
+ * release sends no queries, so the new cluster looks for it at its old address.
  */
 public final class LineageCheck {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     private record Target(long memberId, List<String> peerUrls) {}
 
-    private final LineageProbe probe;
-    private final Supplier<MemberHistory> history;
+    private final LineageQuery query;
+    private final Supplier<MemberTimeline> timeline;
     private final Consumer<LineageReport> store;
     private final PeerRegistry peers;
     private final LongPredicate isActive;
@@ -46,26 +46,26 @@ public final class LineageCheck {
     /**
      * Stops the member at once if it was lost before this start.
      *
-     * @param probe null to send none
-     * @param history this member as it is at the time of the call
+     * @param query null to send none
+     * @param timeline this member as it is at the time of the call
      * @param store has another thread save a report
      */
     public LineageCheck(
-            LineageProbe probe,
-            Supplier<MemberHistory> history,
+            LineageQuery query,
+            Supplier<MemberTimeline> timeline,
             Lineage stored,
             Consumer<LineageReport> store,
             PeerRegistry peers,
             LongPredicate isActive,
             StateIntegrity integrity,
             long nowNs) {
-        this.probe = probe;
-        this.history = history;
+        this.query = query;
+        this.timeline = timeline;
         this.store = store;
         this.peers = peers;
         this.isActive = isActive;
         this.integrity = integrity;
-        lineage = stored.validFor(history.get());
+        lineage = stored.validFor(timeline.get());
         published = report();
         nextRoundNs = nowNs;
         if (lineage.lostTo() != null) {
@@ -73,13 +73,13 @@ public final class LineageCheck {
         }
     }
 
-    /** This member's report as of the last round of probes; any thread. */
+    /** This member's report as of the last round of queries; any thread. */
     public LineageReport published() {
         return published;
     }
 
-    /** Any process may have sent the probe, so it can only raise the alert or make a command refuse. */
-    public LineageReport answer(MemberHistory sender, long nowNs) {
+    /** Any process may have sent the query, so it can only raise the alert or make a command refuse. */
+    public LineageReport answer(MemberTimeline sender, long nowNs) {
         LineageReport report = report();
         if (lineage.hasGivenUp(sender) && !peers.knows(sender.memberId())) {
             peers.foreign().onLostMember(sender, nowNs);
@@ -97,8 +97,8 @@ public final class LineageCheck {
             peers.foreign().expire(nowNs);
             peers.unlisted().expire(nowNs);
             published = report();
-            if (probe != null) {
-                sendProbes();
+            if (query != null) {
+                sendQueries();
             }
         }
         if (!pending.isEmpty()) {
@@ -106,13 +106,13 @@ public final class LineageCheck {
         }
     }
 
-    private void sendProbes() {
+    private void sendQueries() {
         for (MemberRecord peer : peers.others()) {
             if (!answered.contains(peer.memberId()) || !isActive.test(peer.memberId())) {
                 send(peer);
             }
         }
-        for (MemberHistory former : lineage.superseded()) {
+        for (MemberTimeline former : lineage.superseded()) {
             if (former.featureLevel() < FeatureLevel.LINEAGE) {
                 former.members().stream().filter(this::hasUnlistedAddress).forEach(this::send);
             }
@@ -127,7 +127,7 @@ public final class LineageCheck {
     private void send(MemberRecord member) {
         pending.computeIfAbsent(
                 new Target(member.memberId(), member.peerUrls()),
-                target -> probe.send(target.peerUrls(), published.member()));
+                target -> query.send(target.peerUrls(), published.member()));
     }
 
     private void takeAnswers(long nowNs) {
@@ -141,17 +141,17 @@ public final class LineageCheck {
     }
 
     private void onAnswer(Target target, LineageReport answer, long nowNs) {
-        MemberHistory own = history.get();
-        MemberHistory other = answer.member();
+        MemberTimeline own = timeline.get();
+        MemberTimeline other = answer.member();
         boolean isListed = own.listsAt(target.memberId(), target.peerUrls());
-        MemberHistory lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
+        MemberTimeline lostTo = isListed ? LineageRule.lostTo(own, target.memberId(), answer) : null;
         if (lineage.lostTo() != null) {
-            return; // its probes only keep the new cluster's alert raised
+            return; // its queries only keep the new cluster's alert raised
         }
         if (lostTo != null) {
             change(lineage.withLostTo(lostTo));
             stopServing();
-        } else if (isListed && LineageRule.sharesHistory(own, target.memberId(), other)) {
+        } else if (isListed && LineageRule.sharesTimeline(own, target.memberId(), other)) {
             answered.add(target.memberId());
             change(lineage.with(answer.lineage()));
         } else if (lineage.hasGivenUp(other)) {
@@ -178,6 +178,6 @@ public final class LineageCheck {
     }
 
     private LineageReport report() {
-        return new LineageReport(history.get(), lineage);
+        return new LineageReport(timeline.get(), lineage);
     }
 }

@@ -1,10 +1,10 @@
 package io.stele.server.node.member;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.identity.LocalMember;
 import io.stele.server.node.identity.OriginRules;
 import io.stele.server.node.identity.PeerOrigin;
 import io.stele.server.node.identity.Relation;
-import io.stele.server.node.identity.Standing;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.ClusterOrigin;
@@ -34,7 +34,7 @@ public final class OriginCheck {
     private final PeerRegistry peers;
     private final Long2ObjectHashMap<PeerOrigin> reports = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<Refusal> refusals = new Long2ObjectHashMap<>();
-    private final Standing standing;
+    private final LocalMember self;
 
     /** Peers of this origin whose log contradicts this member's committed entries, with the term they led. */
     private final Long2LongHashMap contradicting = new Long2LongHashMap(-1);
@@ -43,8 +43,8 @@ public final class OriginCheck {
     private ClusterOrigin announced;
     private long announcedLeaderTerm;
 
-    OriginCheck(MemberMetadata metadata, ReplicatedLog log, PeerRegistry peers, Standing standing) {
-        this.standing = standing;
+    OriginCheck(MemberMetadata metadata, ReplicatedLog log, PeerRegistry peers, LocalMember self) {
+        this.self = self;
         this.metadata = metadata;
         this.log = log;
         raft = log.status();
@@ -104,8 +104,8 @@ public final class OriginCheck {
     /** Settles the origin when it can. Returns whether the peers need a new handshake at once. */
     boolean advance() {
         observeSaved();
-        if (standing.nextOrigin().isProvisional() && standing.hasCommitted()) {
-            metadata.stageOrigin(OriginRules.afterCommit(standing.nextOrigin()));
+        if (self.nextOrigin().isProvisional() && self.hasCommitted()) {
+            metadata.stageOrigin(OriginRules.afterCommit(self.nextOrigin()));
         }
         ClusterOrigin origin = metadata.origin();
         long leaderTerm = origin.isProvisional() && raft.isLeader() ? raft.term() : 0;
@@ -132,8 +132,8 @@ public final class OriginCheck {
             return false; // a later handshake has overtaken this one
         }
         reports.put(memberId, report);
-        ClusterOrigin origin = OriginRules.beside(standing, report);
-        if (!origin.matches(standing.nextOrigin())) {
+        ClusterOrigin origin = OriginRules.beside(self, report);
+        if (!origin.matches(self.nextOrigin())) {
             log.forgetLeader();
         }
         change(origin);
@@ -158,7 +158,7 @@ public final class OriginCheck {
      * also store this member's number, and then take its real peer of that name for a rolled-back one.
      */
     boolean mayTellIncarnation(long memberId) {
-        return isAdmitted(memberId) || !OriginRules.usesTag(standing);
+        return isAdmitted(memberId) || !OriginRules.usesTag(self);
     }
 
     /**
@@ -167,14 +167,14 @@ public final class OriginCheck {
      */
     void onRecognizedBy(long memberId) {
         ClusterOrigin origin = reports.get(memberId).origin();
-        if (!origin.isProvisional() && OriginRules.mayAdopt(standing, origin)) {
+        if (!origin.isProvisional() && OriginRules.mayAdopt(self, origin)) {
             leaveFor(origin);
             change(origin);
         }
     }
 
     private void change(ClusterOrigin origin) {
-        if (!origin.equals(standing.nextOrigin())) {
+        if (!origin.equals(self.nextOrigin())) {
             metadata.saveOrigin(origin);
             observeSaved();
         }

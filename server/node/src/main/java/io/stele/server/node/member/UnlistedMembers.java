@@ -4,11 +4,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.agrona.collections.Long2LongHashMap;
 
-/** Members of this history that are not in the applied member list, but have sent a probe or were named by a peer. */
+/** Members of this timeline that are not in the applied member list, but have sent a query or were named by a peer. */
 final class UnlistedMembers {
-    /** Several rounds of probes and handshakes. */
+    /** Several rounds of queries and handshakes. */
     private static final long AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
-    /** The sender of a probe chooses its ID. */
+    /** The sender of a query chooses its ID. */
     private static final int COUNT_MAX = 64;
 
     private final Long2LongHashMap heardNs = new Long2LongHashMap(Long.MIN_VALUE);
@@ -24,7 +24,7 @@ final class UnlistedMembers {
         }
     }
 
-    /** Call with each round of probes. */
+    /** Call with each round of queries. */
     void expire(long nowNs) {
         roundNs = nowNs;
         for (var each = heardNs.values().iterator(); each.hasNext(); ) {

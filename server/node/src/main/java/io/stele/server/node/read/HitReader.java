@@ -94,7 +94,7 @@ public final class HitReader implements IoReader {
             case RangeRequestDecoder.TEMPLATE_ID, TxnRequestDecoder.TEMPLATE_ID ->
                 take(client, caller, receivedNs, frame, offset, length);
             case ProbeRequestDecoder.TEMPLATE_ID -> {
-                answerProbe(client, ReplySplitter.correlationId(frame, offset));
+                answerQuery(client, ReplySplitter.correlationId(frame, offset));
                 yield true;
             }
             case CancelRequestDecoder.TEMPLATE_ID -> {
@@ -105,7 +105,7 @@ public final class HitReader implements IoReader {
         };
     }
 
-    private void answerProbe(IoReader.Client client, long correlationId) {
+    private void answerQuery(IoReader.Client client, long correlationId) {
         PublishedView view = views.view();
         probe.wrapAndApplyHeader(probeFrame, 0, header).flags().clear();
         probe.correlationId(correlationId)

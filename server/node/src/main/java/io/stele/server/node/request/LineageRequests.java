@@ -3,7 +3,7 @@ package io.stele.server.node.request;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.lineage.LineageDescriptor;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.member.LineageCheck;
 import io.stele.storage.wal.ClusterOrigin;
 import io.stele.transport.codec.LineageReplyEncoder;
@@ -12,13 +12,13 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Answers the probes that arrive on the peer port. */
+/** Answers the queries that arrive on the peer port. */
 record LineageRequests(LineageCheck check, Responder responder) {
 
     void answer(Envelope request, long nowNs) {
-        LineageRequestDecoder probe = new LineageRequestDecoder()
+        LineageRequestDecoder query = new LineageRequestDecoder()
                 .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder());
-        MemberHistory sender = MemberHistory.of(probe.clusterId(), origin(probe), probe.memberId());
+        MemberTimeline sender = MemberTimeline.of(query.clusterId(), origin(query), query.memberId());
         byte[] report = LineageDescriptor.encode(check.answer(sender, nowNs));
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         LineageReplyEncoder reply = new LineageReplyEncoder()
@@ -29,10 +29,10 @@ record LineageRequests(LineageCheck check, Responder responder) {
     }
 
     /** An origin that this release cannot read counts as unknown. */
-    private static ClusterOrigin origin(LineageRequestDecoder probe) {
-        ClusterOrigin.Status status = ClusterOrigin.Status.of(probe.originStatus());
-        return status == null || probe.originId() >>> ClusterOrigin.ID_BITS != 0
+    private static ClusterOrigin origin(LineageRequestDecoder query) {
+        ClusterOrigin.Status status = ClusterOrigin.Status.of(query.originStatus());
+        return status == null || query.originId() >>> ClusterOrigin.ID_BITS != 0
                 ? ClusterOrigin.UNDRAWN
-                : new ClusterOrigin(probe.originId(), status);
+                : new ClusterOrigin(query.originId(), status);
     }
 }

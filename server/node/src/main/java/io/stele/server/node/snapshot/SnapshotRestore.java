@@ -12,7 +12,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageFile;
 import io.stele.server.node.lineage.LineageReport;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.platform.LinuxPageCache;
 import io.stele.server.node.platform.NativeLibraries;
 import io.stele.server.node.state.NodeIdentity;
@@ -143,7 +143,7 @@ public final class SnapshotRestore {
                 cluster.advertisePeerUrls().stream().map(ListenUrl::toString).toList();
         int level = new MachineMetadata(store.userMetadata()).featureLevel();
         members.stream()
-                .map(member -> new MemberHistory(0, ClusterOrigin.UNDRAWN, member.memberId(), urls, members, level))
+                .map(member -> new MemberTimeline(0, ClusterOrigin.UNDRAWN, member.memberId(), urls, members, level))
                 .filter(former -> !former.isCopy())
                 .findFirst()
                 .ifPresent(

@@ -8,8 +8,8 @@ import java.util.List;
 
 /** A model member's data directory. */
 final class Disk {
-    /** {@code history} tells apart entries of the same index and term, which no real member can. */
-    record Logged(int index, long term, boolean isWrite, int history) {}
+    /** {@code timeline} tells apart entries of the same index and term, which no real member can. */
+    record Logged(int index, long term, boolean isWrite, int timeline) {}
 
     static final int NO_VOTE = -1;
 

@@ -12,7 +12,7 @@ enum Fault {
     IMAGE,
     /** One disk is emptied, and another returns to its image. */
     TWO_AGES,
-    /** A message overtakes a handshake, or arrives from an earlier history. */
+    /** A message overtakes a handshake, or arrives from an earlier timeline. */
     LATE_MESSAGE,
     /** A copy of a member runs at another address. */
     COPY,

@@ -15,7 +15,7 @@ record Fingerprint(World world, boolean mayFail) {
     long value() {
         long shared = mix(mix(world.legacy << 8 | world.writeCount, world.hasLostDisk), mayFail);
         for (World.Election election : world.elections) {
-            shared += mix(election.history(), election.term());
+            shared += mix(election.timeline(), election.term());
         }
         long[] own = new long[World.SIZE];
         long[][] about = new long[World.SIZE][World.SIZE];
@@ -59,12 +59,12 @@ record Fingerprint(World world, boolean mayFail) {
         boolean mayLiftFloor = mayFail || withIncarnation || host.disk.hasFloor();
         for (World.Commit commit : world.commits) {
             hash += mix(
-                    mix(mix(entry(commit.entry()), commit.term()), commit.history()),
+                    mix(mix(entry(commit.entry()), commit.term()), commit.timeline()),
                     mayLiftFloor && (commit.quorum() & 1 << host.id) != 0);
         }
         for (World.Election election : world.elections) {
             boolean matters = mayFail && election.leader() == host.id && world.scenario.has(Fault.LATE_MESSAGE);
-            hash += matters ? mix(election.history(), election.term()) : 0;
+            hash += matters ? mix(election.timeline(), election.term()) : 0;
         }
         if (mayFail && host.formerOrigin != null) {
             hash = mix(hash, origin(host.formerOrigin));
@@ -103,7 +103,7 @@ record Fingerprint(World world, boolean mayFail) {
     }
 
     private static long entry(Disk.Logged entry) {
-        return mix(mix(entry.term(), entry.index() << 16 | entry.history()), entry.isWrite());
+        return mix(mix(entry.term(), entry.index() << 16 | entry.timeline()), entry.isWrite());
     }
 
     private static long mix(long hash, boolean value) {

@@ -4,7 +4,7 @@ import io.stele.storage.wal.ClusterOrigin;
 import io.stele.storage.wal.Superblock;
 
 /** A model member: its disk and its process. A member that is down is one that takes no step. */
-final class Host implements Standing {
+final class Host implements LocalMember {
     final int id;
     final boolean isOlderRelease;
     final boolean allowsOlderReleases;
@@ -28,7 +28,7 @@ final class Host implements Standing {
     int periodCount;
     boolean hasPeriod;
 
-    /** The histories in which the member has voted or stored entries, and those of which it has forgotten that. */
+    /** The timelines in which the member has voted or stored entries, and those of which it has forgotten that. */
     int tookPartIn;
 
     int forgot;
@@ -70,7 +70,7 @@ final class Host implements Standing {
             boolean isBlank = commit == 0 && disk.incarnation < Superblock.FIRST_VOTING_INCARNATION;
             return new PeerOrigin(ClusterOrigin.LEGACY, 0, isBlank, Math.max(1, disk.incarnation));
         }
-        return new PeerOrigin(origin(), leads ? term() : 0, !hasHistory(), 0);
+        return new PeerOrigin(origin(), leads ? term() : 0, !hasData(), 0);
     }
 
     void follow(long newTerm) {

@@ -6,7 +6,7 @@ import io.stele.membership.Membership;
 import io.stele.server.node.lineage.Lineage;
 import io.stele.server.node.lineage.LineageReport;
 import io.stele.server.node.lineage.LineageRule;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.survivor.ContinueRule;
 import io.stele.server.node.survivor.LogEnd;
 import io.stele.server.node.survivor.MemberReport;
@@ -41,7 +41,7 @@ final class Recoveries {
     }
 
     private void goOnAlone(World world, Host host) {
-        host.disk.lineage = host.disk.lineage.after(history(host));
+        host.disk.lineage = host.disk.lineage.after(timeline(host));
         if (flaw != Flaw.RECOVERY_KEEPS_ORIGIN) {
             host.disk.origin = world.draw(Status.SETTLED);
         }
@@ -52,28 +52,29 @@ final class Recoveries {
         host.leads = false;
     }
 
-    /** A member probes the listed address of one that was recovered, restored or declared lost. */
-    void probe(World world, Host self, Host peer) {
+    /** A member queries the listed address of one that was recovered, restored or declared lost. */
+    void query(World world, Host self, Host peer) {
         Lineage lineage = peer.disk.lineage;
-        MemberHistory lostTo =
-                LineageRule.lostTo(history(self), peer.id + 1L, new LineageReport(history(peer), lineage));
+        MemberTimeline lostTo =
+                LineageRule.lostTo(timeline(self), peer.id + 1L, new LineageReport(timeline(peer), lineage));
         if (lostTo != null && flaw != Flaw.LOST_MEMBER_SERVES) {
             self.disk.lineage = self.disk.lineage.withLostTo(lostTo);
             self.leads = false;
         }
-        MemberHistory recovery =
+        MemberTimeline recovery =
                 peer.disk.isLost() ? lineage.lostTo() : lineage.superseded().get(0);
         boolean wasGivenUp = recovery.origin().matches(self.origin()) && recovery.memberId() != self.id + 1L;
         world.require(self.disk.isLost() == wasGivenUp, Property.ONLY_LOST_MEMBERS_STOP);
     }
 
-    /** A copy of the peer's disk was recovered in staging, and the member's probe is misrouted to it. */
-    void probeCopy(World world, Host self, Host peer) {
-        MemberHistory copy = flaw == Flaw.COPY_PASSES_FOR_ITS_ORIGINAL
-                ? history(peer)
-                : history(peer).at(List.of("http://staging"));
+    /** A copy of the peer's disk was recovered in staging, and the member's query is misrouted to it. */
+    void queryCopy(World world, Host self, Host peer) {
+        MemberTimeline copy = flaw == Flaw.COPY_PASSES_FOR_ITS_ORIGINAL
+                ? timeline(peer)
+                : timeline(peer).at(List.of("http://staging"));
         LineageReport answer = new LineageReport(copy, Lineage.NONE.after(copy));
-        world.require(LineageRule.lostTo(history(self), peer.id + 1L, answer) == null, Property.ONLY_LOST_MEMBERS_STOP);
+        world.require(
+                LineageRule.lostTo(timeline(self), peer.id + 1L, answer) == null, Property.ONLY_LOST_MEMBERS_STOP);
     }
 
     /** {@code stele continue}, which gives up the entries that no member has any more. */
@@ -114,8 +115,8 @@ final class Recoveries {
         return new MemberReport(host.id + 1L, host.term(), host.disk.end(), floor, true, host.leads);
     }
 
-    private static MemberHistory history(Host host) {
-        return new MemberHistory(
+    private static MemberTimeline timeline(Host host) {
+        return new MemberTimeline(
                 1, host.origin(), host.id + 1L, MEMBERS.get(host.id).peerUrls(), MEMBERS, FeatureLevel.CURRENT);
     }
 }

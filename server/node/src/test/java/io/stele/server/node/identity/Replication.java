@@ -91,11 +91,11 @@ final class Replication {
         }
     }
 
-    /** Entry 1 of term 1 is the same in every history. */
+    /** Entry 1 of term 1 is the same in every timeline. */
     private static void append(World world, Host leader, boolean isWrite) {
         int index = leader.disk.log.size() + 1;
-        int history = index == 1 && leader.term() == 1 ? 0 : world.history(leader.origin());
-        store(world, leader, new Disk.Logged(index, leader.term(), isWrite, history));
+        int timeline = index == 1 && leader.term() == 1 ? 0 : world.timeline(leader.origin());
+        store(world, leader, new Disk.Logged(index, leader.term(), isWrite, timeline));
     }
 
     private static void store(World world, Host host, Disk.Logged entry) {

@@ -179,8 +179,8 @@ final class Steps {
                 "A is restored",
                 (world, a, b) -> areOneCluster(a, a),
                 (world, a, b) -> recoveries.restore(world, a));
-        add(Fault.COPY, "A probes a recovered copy of B", (world, a, b) -> areServing(a, b), recoveries::probeCopy);
-        add(null, "A probes B", (world, a, b) -> areServing(a, a) && !areServing(b, b), recoveries::probe);
+        add(Fault.COPY, "A queries a recovered copy of B", (world, a, b) -> areServing(a, b), recoveries::queryCopy);
+        add(null, "A queries B", (world, a, b) -> areServing(a, a) && !areServing(b, b), recoveries::query);
         add(null, "the cluster continues from A", (world, a, b) -> mayContinue(world), (world, a, b) -> {
             meetAll(world);
             recoveries.continueFrom(world, a);

@@ -10,10 +10,10 @@ final class World {
     static final int SIZE = 3;
     private static final int LEGACY_BIT = 1;
 
-    record Election(int history, long term, int leader) {}
+    record Election(int timeline, long term, int leader) {}
 
     /** {@code quorum} has a bit for each member that the leader has counted. */
-    record Commit(int history, Disk.Logged entry, long term, int quorum) {}
+    record Commit(int timeline, Disk.Logged entry, long term, int quorum) {}
 
     /** The steps that led to a state, last first. */
     record Trace(String step, Trace before) {
@@ -36,10 +36,10 @@ final class World {
 
     boolean breaksAssumption;
 
-    /** The IDs of the origins that matter to other members. An origin's place here is its bit in a set of histories. */
+    /** The IDs of the origins that matter to other members. An origin's place here is its bit in a set of timelines. */
     List<Long> usedOrigins = List.of();
 
-    /** The histories that have become the legacy one. */
+    /** The timelines that have become the legacy one. */
     int legacy = LEGACY_BIT;
 
     private long drawCount;
@@ -68,8 +68,8 @@ final class World {
         return new ClusterOrigin(++drawCount, status);
     }
 
-    /** The set of histories to which an origin belongs. */
-    int history(ClusterOrigin origin) {
+    /** The set of timelines to which an origin belongs. */
+    int timeline(ClusterOrigin origin) {
         if (origin.id() != 0 && !usedOrigins.contains(origin.id())) {
             usedOrigins = plus(usedOrigins, origin.id());
         }
@@ -79,7 +79,7 @@ final class World {
 
     /** Releases without origins cannot keep two bootstraps apart, so they are assumed to take part in only one. */
     void onLegacy(ClusterOrigin origin) {
-        int added = history(origin) & ~legacy;
+        int added = timeline(origin) & ~legacy;
         assume(!(hasLostDisk && wasLed(added) && wasLed(legacy)));
         legacy |= added;
         elections.forEach(election -> require(leaderCount(legacy, election.term()) <= 1, Property.ONE_LEADER_PER_TERM));
@@ -89,30 +89,30 @@ final class World {
     boolean hasFollowed(Host follower, Host leader) {
         return follower.lastTerm() == follower.term()
                 && follower.lastIndex() >= follower.firstIndex()
-                && elections.contains(new Election(history(follower.origin()), follower.term(), leader.id));
+                && elections.contains(new Election(timeline(follower.origin()), follower.term(), leader.id));
     }
 
-    private boolean wasLed(int history) {
-        return elections.stream().anyMatch(election -> (election.history() & history) != 0);
+    private boolean wasLed(int timeline) {
+        return elections.stream().anyMatch(election -> (election.timeline() & timeline) != 0);
     }
 
-    private long leaderCount(int history, long term) {
+    private long leaderCount(int timeline, long term) {
         return elections.stream()
-                .filter(each -> (each.history() & history) != 0 && each.term() == term)
+                .filter(each -> (each.timeline() & timeline) != 0 && each.term() == term)
                 .count();
     }
 
     /** A member that has lost its disk is assumed to meet a peer that can tell, before it takes part again. */
     void takePart(Host host, ClusterOrigin origin) {
-        int history = history(origin);
-        assume((host.forgot & history) == 0);
-        host.tookPartIn |= history;
+        int timeline = timeline(origin);
+        assume((host.forgot & timeline) == 0);
+        host.tookPartIn |= timeline;
     }
 
     void onElected(Host leader) {
-        int history = history(leader.origin());
-        require(leaderCount(history, leader.term()) == 0, Property.ONE_LEADER_PER_TERM);
-        elections = plus(elections, new Election(history, leader.term(), leader.id));
+        int timeline = timeline(leader.origin());
+        require(leaderCount(timeline, leader.term()) == 0, Property.ONE_LEADER_PER_TERM);
+        elections = plus(elections, new Election(timeline, leader.term(), leader.id));
         for (Commit commit : commitsOf(leader)) {
             require(
                     commit.term() > leader.term() || leader.disk.holds(commit.entry()),
@@ -126,19 +126,19 @@ final class World {
             if (commitsOf(leader).stream().noneMatch(commit -> commit.entry().index() == entry.index())) {
                 commits = plus(
                         commits,
-                        new Commit(history(leader.origin()), entry, leader.term(), 1 << leader.id | 1 << follower.id));
+                        new Commit(timeline(leader.origin()), entry, leader.term(), 1 << leader.id | 1 << follower.id));
             }
         }
         apply(leader, index);
     }
 
-    /** A member's state consists of the entries that its history has committed, so it skips no write. */
+    /** A member's state consists of the entries that its timeline has committed, so it skips no write. */
     void apply(Host host, int index) {
         host.commit = Math.max(host.commit, index);
         List<Commit> committed = host.commit == 0 ? List.of() : commitsOf(host);
         for (Disk.Logged entry : host.disk.log.subList(0, host.commit)) {
             require(
-                    entry.history() == 0
+                    entry.timeline() == 0
                             || committed.stream()
                                     .anyMatch(commit -> commit.entry().equals(entry)),
                     Property.COMMITTED_ENTRIES_STAY);
@@ -156,10 +156,10 @@ final class World {
     }
 
     List<Commit> commitsOf(Host host) {
-        int history = history(host.origin());
+        int timeline = timeline(host.origin());
         List<Commit> own = new ArrayList<>();
         for (Commit commit : commits) {
-            if ((commit.history() & history) != 0) {
+            if ((commit.timeline() & timeline) != 0) {
                 own.add(commit);
             }
         }

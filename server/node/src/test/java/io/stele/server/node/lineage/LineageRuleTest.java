@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 /** A member's ID ends in the number of its host, so 2 and 12 are members that have had the same address. */
 final class LineageRuleTest {
     private static final ClusterOrigin OLD = origin(1);
-    private static final MemberHistory M1 = member(7, OLD, 1, 1, 2, 3);
-    private static final MemberHistory M2 = member(7, OLD, 2, 1, 2, 3);
+    private static final MemberTimeline M1 = member(7, OLD, 1, 1, 2, 3);
+    private static final MemberTimeline M2 = member(7, OLD, 2, 1, 2, 3);
     private static final LineageReport RECOVERED =
             new LineageReport(member(7, origin(2), 1, 1), Lineage.NONE.after(M1));
 
@@ -52,8 +52,8 @@ final class LineageRuleTest {
     }
 
     @Test
-    void shouldTellTwoLegacyHistoriesApartByTheirMembers() {
-        MemberHistory former = member(7, ClusterOrigin.LEGACY, 1, 1, 2, 3);
+    void shouldTellTwoLegacyTimelinesApartByTheirMembers() {
+        MemberTimeline former = member(7, ClusterOrigin.LEGACY, 1, 1, 2, 3);
         ClusterOrigin mixed = origin(2).with(ClusterOrigin.Status.LEGACY);
         LineageReport first = new LineageReport(member(7, mixed, 1, 1, 12), Lineage.NONE.after(former));
         LineageReport joined = new LineageReport(member(7, ClusterOrigin.LEGACY, 12, 1, 12), first.lineage());
@@ -62,7 +62,7 @@ final class LineageRuleTest {
         assertNull(LineageRule.lostTo(first.member(), 12, joined));
     }
 
-    /** Any disk that ever existed may be recovered or restored, in place or as a copy, and may answer any probe. */
+    /** Any disk that ever existed may be recovered or restored, in place or as a copy, and may answer any query. */
     @Test
     void shouldStopExactlyThePeersOfAMemberThatWasReplacedInPlace() {
         int stoppedCount = 0;
@@ -73,8 +73,8 @@ final class LineageRuleTest {
             for (long id = 1; id <= 3; id++) {
                 disks.add(new Disk(0, new LineageReport(member(7, first, id, 1, 2, 3), Lineage.NONE), List.of()));
             }
-            for (int history = 1; history <= 5; history++) {
-                beginCluster(history, disks, random);
+            for (int timeline = 1; timeline <= 5; timeline++) {
+                beginCluster(timeline, disks, random);
             }
             for (Disk own : disks) {
                 for (Disk other : disks) {
@@ -99,16 +99,16 @@ final class LineageRuleTest {
         }
     }
 
-    private record Disk(int history, LineageReport report, List<Disk> replaced) {}
+    private record Disk(int timeline, LineageReport report, List<Disk> replaced) {}
 
-    private static void beginCluster(int history, List<Disk> disks, SplittableRandom random) {
+    private static void beginCluster(int timeline, List<Disk> disks, SplittableRandom random) {
         Disk source = disks.get(random.nextInt(disks.size()));
-        MemberHistory former = source.report().member();
+        MemberTimeline former = source.report().member();
         boolean isCopy = random.nextInt(3) == 0;
         boolean restores = random.nextBoolean();
         long host = isCopy ? former.memberId() % 10 % 3 + 1 : former.memberId() % 10;
-        MemberHistory known = restores && random.nextBoolean()
-                ? new MemberHistory(0, ClusterOrigin.UNDRAWN, former.memberId(), List.of(), former.members(), 0)
+        MemberTimeline known = restores && random.nextBoolean()
+                ? new MemberTimeline(0, ClusterOrigin.UNDRAWN, former.memberId(), List.of(), former.members(), 0)
                 : former;
         Lineage lineage = source.report().lineage().after(known.at(urls(host)));
         List<Disk> replaced = new ArrayList<>(source.replaced());
@@ -116,23 +116,24 @@ final class LineageRuleTest {
             replaced.add(source);
         }
         long[] ids = LongStream.rangeClosed(1, 3)
-                .map(each -> each == host && !restores && !isCopy ? former.memberId() : 10L * history + each)
+                .map(each -> each == host && !restores && !isCopy ? former.memberId() : 10L * timeline + each)
                 .toArray();
         for (long id : ids) {
-            MemberHistory member = member(restores ? 7L + history : former.clusterId(), origin(1L + history), id, ids);
-            disks.add(new Disk(history, new LineageReport(member, lineage), replaced));
+            MemberTimeline member =
+                    member(restores ? 7L + timeline : former.clusterId(), origin(1L + timeline), id, ids);
+            disks.add(new Disk(timeline, new LineageReport(member, lineage), replaced));
         }
     }
 
     private static boolean check(Disk own, Disk other, int seed) {
-        MemberHistory self = own.report().member();
+        MemberTimeline self = own.report().member();
         boolean isGivenUp =
-                other.replaced().stream().anyMatch(disk -> disk.history() == own.history() && !disk.equals(own));
-        for (MemberRecord probed : self.members()) {
-            boolean isThere = probed.peerUrls().equals(other.report().member().peerUrls());
+                other.replaced().stream().anyMatch(disk -> disk.timeline() == own.timeline() && !disk.equals(own));
+        for (MemberRecord queried : self.members()) {
+            boolean isThere = queried.peerUrls().equals(other.report().member().peerUrls());
             assertEquals(
                     isGivenUp && isThere,
-                    LineageRule.lostTo(self, probed.memberId(), other.report()) != null,
+                    LineageRule.lostTo(self, queried.memberId(), other.report()) != null,
                     "seed " + seed);
         }
         return isGivenUp;
@@ -146,10 +147,10 @@ final class LineageRuleTest {
         return List.of("http://m" + memberId % 10 + ":2380");
     }
 
-    private static MemberHistory member(long clusterId, ClusterOrigin origin, long id, long... listed) {
+    private static MemberTimeline member(long clusterId, ClusterOrigin origin, long id, long... listed) {
         List<MemberRecord> members = LongStream.of(listed)
                 .mapToObj(each -> new MemberRecord(each, "", urls(each), List.of()))
                 .toList();
-        return new MemberHistory(clusterId, origin, id, urls(id), members, 0);
+        return new MemberTimeline(clusterId, origin, id, urls(id), members, 0);
     }
 }

@@ -4,16 +4,16 @@ import io.stele.machine.MachineView;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.node.lineage.MemberHistory;
+import io.stele.server.node.lineage.MemberTimeline;
 import io.stele.server.node.metadata.MemberMetadata;
 import java.util.List;
 
 /** Describes this member from its flags, its superblock and its state. */
-final class OwnHistory {
-    private OwnHistory() {}
+final class OwnTimeline {
+    private OwnTimeline() {}
 
     /** {@code seedMembers} stand in for an empty member list, and the listed URLs for advertised wildcards. */
-    static MemberHistory of(
+    static MemberTimeline of(
             ClusterConfig cluster, MemberMetadata metadata, MachineView machine, List<MemberRecord> seedMembers) {
         List<MemberRecord> members = machine.members().membership().isEmpty()
                 ? seedMembers
@@ -23,7 +23,7 @@ final class OwnHistory {
                 .map(ListenUrl::toString)
                 .toList();
         MemberRecord listed = machine.members().member(metadata.memberId());
-        return new MemberHistory(
+        return new MemberTimeline(
                 metadata.clusterId(),
                 metadata.origin(),
                 metadata.memberId(),

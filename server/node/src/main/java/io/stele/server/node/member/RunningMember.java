@@ -2,14 +2,14 @@ package io.stele.server.node.member;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.FeatureLevel;
-import io.stele.server.node.identity.Standing;
+import io.stele.server.node.identity.LocalMember;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.wal.ClusterOrigin;
 import java.util.function.BooleanSupplier;
 
-/** Reads a running member's standing from the owners of its state. */
-final class LiveStanding implements Standing {
+/** The {@link LocalMember} of a running node, read from the owners of its state. */
+final class RunningMember implements LocalMember {
     private final MemberMetadata metadata;
     private final ReplicatedLog log;
     private final RaftStatus raft;
@@ -17,7 +17,7 @@ final class LiveStanding implements Standing {
     private final AddressChange address;
     private final BooleanSupplier isAcknowledged;
 
-    LiveStanding(
+    RunningMember(
             MemberMetadata metadata,
             ReplicatedLog log,
             PeerRegistry peers,

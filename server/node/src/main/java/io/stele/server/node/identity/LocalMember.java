@@ -3,7 +3,7 @@ package io.stele.server.node.identity;
 import io.stele.storage.wal.ClusterOrigin;
 
 /** All that the rules know about the member that applies them. */
-public interface Standing {
+public interface LocalMember {
     /** The durable origin. */
     ClusterOrigin origin();
 
@@ -46,10 +46,10 @@ public interface Standing {
     }
 
     /**
-     * Whether the member has, or has lost, anything but entry 1 of term 1. That entry is empty in every history, so it
+     * Whether the member has, or has lost, anything but entry 1 of term 1. That entry is empty in every timeline, so it
      * can neither pass for a write nor outrank another log.
      */
-    default boolean hasHistory() {
+    default boolean hasData() {
         return lastIndex() > 1 || lastTerm() > 1 || hasLostEntries();
     }
 }

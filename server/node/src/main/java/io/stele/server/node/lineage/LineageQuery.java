@@ -3,13 +3,13 @@ package io.stele.server.node.lineage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks the process at a peer address which history it has. Unlike peer frames, a probe works between clusters. */
+/** Asks the process at a peer address which timeline it has. Unlike peer frames, a query works between clusters. */
 @FunctionalInterface
-public interface LineageProbe {
+public interface LineageQuery {
     /**
      * Does not block. The result comes within seconds, and is null if no member answers.
      *
      * @param peerUrls those of one member
      */
-    CompletableFuture<LineageReport> send(List<String> peerUrls, MemberHistory sender);
+    CompletableFuture<LineageReport> send(List<String> peerUrls, MemberTimeline sender);
 }

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A member, and the history to which its data belongs.
+ * A member, and the timeline to which its data belongs.
  *
  * @param clusterId 0 if it is not known
  * @param origin {@link ClusterOrigin#UNDRAWN} if it is not known
@@ -14,7 +14,7 @@ import java.util.List;
  * @param members its member list, with itself; empty if it is not known
  * @param featureLevel its cluster's
  */
-public record MemberHistory(
+public record MemberTimeline(
         long clusterId,
         ClusterOrigin origin,
         long memberId,
@@ -22,7 +22,7 @@ public record MemberHistory(
         List<MemberRecord> members,
         int featureLevel) {
 
-    public MemberHistory {
+    public MemberTimeline {
         peerUrls = List.copyOf(peerUrls);
         members = members.stream()
                 .map(member -> new MemberRecord(member.memberId(), "", List.copyOf(member.peerUrls()), List.of()))
@@ -30,13 +30,13 @@ public record MemberHistory(
     }
 
     /** A member of which only the identity is known. */
-    public static MemberHistory of(long clusterId, ClusterOrigin origin, long memberId) {
-        return new MemberHistory(clusterId, origin, memberId, List.of(), List.of(), 0);
+    public static MemberTimeline of(long clusterId, ClusterOrigin origin, long memberId) {
+        return new MemberTimeline(clusterId, origin, memberId, List.of(), List.of(), 0);
     }
 
     /** The same data on a host that has these peer URLs. */
-    public MemberHistory at(List<String> urls) {
-        return new MemberHistory(clusterId, origin, memberId, urls, members, featureLevel);
+    public MemberTimeline at(List<String> urls) {
+        return new MemberTimeline(clusterId, origin, memberId, urls, members, featureLevel);
     }
 
     /** Whether it runs elsewhere than its own member list says. */
@@ -55,10 +55,10 @@ public record MemberHistory(
     }
 
     /**
-     * Whether that is another member of this history. An origin ID decides. Without one the member list does, because a
-     * host that joins again gets a new member ID.
+     * Whether that is another member of this timeline. An origin ID decides. Without one the member list does, because
+     * a host that joins again gets a new member ID.
      */
-    boolean hasPeer(MemberHistory other) {
+    boolean hasPeer(MemberTimeline other) {
         if (other.memberId == memberId || (clusterId != 0 && other.clusterId != clusterId)) {
             return false;
         }
