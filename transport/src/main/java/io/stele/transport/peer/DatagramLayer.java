@@ -141,7 +141,7 @@ final class DatagramLayer {
     }
 
     /** This member does not know to which of its sockets the peer sends, so each one punches a hole. */
-    void knock(InetSocketAddress destination, DatagramCounts counts) {
+    void punchHole(InetSocketAddress destination, DatagramCounts counts) {
         for (PeerReceiveEndpoint listener : listeners) {
             counts.onSendCall(HolePunch.send(listener.receiveDatagramChannel(), destination) ? 1 : 0);
         }

@@ -323,7 +323,8 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             bulk.onEcho(reply, reads.emptyNs(), System.nanoTime());
         } else if (LinkFrameDescriptor.is(LinkFrameDescriptor.PUNCH_REQUEST, reply, 0, length)
                 && publications.stream().anyMatch(publication -> publication.sessionId() == sessionId)) {
-            HolePunch.destinations(reply, connectAddress.getAddress()).forEach(to -> layer.knock(to, peer.counts()));
+            HolePunch.destinations(reply, connectAddress.getAddress())
+                    .forEach(to -> layer.punchHole(to, peer.counts()));
         }
     }
 

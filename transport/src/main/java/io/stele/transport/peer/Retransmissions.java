@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * The ranges of a stream that its receiver has asked for again. A receiver repeats its NAK until the gap has closed, so
- * a range that was resent is taken again only after the echo of a later ping, when that copy has left the path.
+ * a range that was resent is queued again only after the echo of a later ping, when that copy has left the path.
  */
 final class Retransmissions {
     /** More than a full window has gaps. The receiver repeats a NAK that is dropped at this limit. */
@@ -43,16 +43,26 @@ final class Retransmissions {
         return !waiting.isEmpty();
     }
 
-    /** The earliest waiting range, which keeps the receiver from reading on. */
-    Range first() {
-        return waiting.firstEntry().getValue();
+    boolean hasWaitingBefore(long position) {
+        return !waiting.isEmpty() && waiting.firstKey() < position;
     }
 
-    /** The {@link #first} range was resent up to a position, which brought the count of bytes sent to {@code sent}. */
-    void onResent(long upTo, long sent) {
-        Range range = waiting.pollFirstEntry().getValue();
-        ranges.put(range.from, new Range(range.from, upTo, sent));
-        addWaiting(upTo, range.to);
+    /** Removes the earliest waiting range, since the receiver cannot read beyond it. {@link #onResent} must follow. */
+    Range take() {
+        return waiting.pollFirstEntry().getValue();
+    }
+
+    /** Makes a taken range wait again, from this position to its end. */
+    void putBack(Range taken, long position) {
+        ranges.put(taken.from, new Range(taken.from, position, WAITING));
+        addWaiting(position, taken.to);
+    }
+
+    /** The part of a taken range that was not put back has left, and the count of bytes sent is now {@code sent}. */
+    void onResent(Range taken, long sent) {
+        if (!waiting.containsKey(taken.from)) {
+            ranges.put(taken.from, new Range(taken.from, ranges.get(taken.from).to, sent));
+        }
     }
 
     void onEcho(long sentBefore) {
