@@ -1,22 +1,17 @@
 package io.stele.server.host;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.network.AcceptLoop;
 import io.stele.transport.PrintableText;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
 import org.slf4j.Logger;
@@ -29,9 +24,7 @@ final class JoinListener implements Closeable {
     private static final int CONNECTIONS_PER_ADDRESS_MAX = 8;
     private static final long REFUSAL_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final ServerSocket listener = new ServerSocket();
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final ThreadFactory threads = new DefaultThreadFactory("stele-join", true);
+    private final AcceptLoop port;
     private final TlsContext tls;
     private final JoinRequests requests;
     private volatile long nextRefusalLogNs = System.nanoTime();
@@ -41,49 +34,27 @@ final class JoinListener implements Closeable {
         tls = JoinConnection.memberTls(host.directory());
         requests = new JoinRequests(host);
         try {
-            listener.setReuseAddress(true);
-            listener.bind(url.address());
+            port = new AcceptLoop("join", url.address());
         } catch (IOException e) {
-            listener.close();
             throw new IOException(url + ": " + e.getMessage(), e);
         }
-        threads.newThread(this::accept).start();
+        port.startRefusing(
+                CONNECTIONS_MAX,
+                CONNECTIONS_PER_ADDRESS_MAX,
+                socket -> logRefusal(socket, "too many connections"),
+                this::serve);
         LOG.info("listening for joining hosts on {}", url);
     }
 
     @Override
     public void close() throws IOException {
-        listener.close();
-        CloseHelper.closeAll(open);
+        port.close();
+        port.closeConnections();
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket socket = listener.accept();
-                long sameCount = open.stream()
-                        .filter(other -> other.getInetAddress().equals(socket.getInetAddress()))
-                        .count();
-                if (open.size() >= CONNECTIONS_MAX || sameCount >= CONNECTIONS_PER_ADDRESS_MAX) {
-                    socket.close();
-                    logRefusal(socket, "too many connections");
-                } else {
-                    open.add(socket);
-                    threads.newThread(() -> serve(socket)).start();
-                }
-            } catch (IOException e) {
-                if (!listener.isClosed()) {
-                    LOG.warn("cannot accept a connection on the join port: {}", e.getMessage());
-                    LockSupport.parkNanos(REFUSAL_LOG_INTERVAL_NS);
-                }
-            }
-        }
-    }
-
-    private void serve(Socket socket) {
-        try (socket;
-                JoinConnection connection = new JoinConnection(
-                        (SSLSocket) tls.jdkClientContext().getSocketFactory().createSocket(socket, null, true))) {
+    private void serve(Socket socket) throws IOException {
+        try (JoinConnection connection = new JoinConnection(
+                (SSLSocket) tls.jdkClientContext().getSocketFactory().createSocket(socket, null, true))) {
             socket.setTcpNoDelay(true);
             for (Fields request = receive(connection, socket); request != null; request = receive(connection, socket)) {
                 try {
@@ -95,14 +66,10 @@ final class JoinListener implements Closeable {
                     return;
                 }
             }
-        } catch (IOException e) {
-            LOG.debug("the connection from {} to the join port failed: {}", socket.getInetAddress(), e.toString());
-        } finally {
-            open.remove(socket);
         }
     }
 
-    /** A read timeout would start anew with each byte. */
+    /** Limits the time for a whole request. A read timeout would start again with each byte. */
     @SuppressWarnings("FutureReturnValueIgnored") // the read fails when the socket is closed
     private static Fields receive(JoinConnection connection, Socket socket) throws IOException {
         CompletableFuture<Void> received = new CompletableFuture<>();

@@ -2,16 +2,14 @@ package io.stele.server.lifecycle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.server.network.AcceptLoop;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.concurrent.Semaphore;
 import java.util.function.UnaryOperator;
-import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,21 +20,16 @@ final class LineServer implements AutoCloseable {
     private static final int CONNECTION_COUNT_MAX = 32;
     private static final int TIMEOUT_MS = 2_000;
 
-    private final ServerSocket listener = new ServerSocket();
-    private final Semaphore connections = new Semaphore(CONNECTION_COUNT_MAX);
-    private final UnaryOperator<String> handler;
+    private final AcceptLoop loop;
 
     /** The handler runs on several threads at once. */
     LineServer(InetSocketAddress address, UnaryOperator<String> handler) throws IOException {
-        this.handler = handler;
         try {
-            listener.setReuseAddress(true);
-            listener.bind(address);
+            loop = new AcceptLoop("command", address);
         } catch (IOException e) {
-            listener.close();
             throw new IOException("cannot listen on port " + address.getPort() + ": " + e.getMessage(), e);
         }
-        Daemons.start("line-server", this::accept);
+        loop.startQueueing(CONNECTION_COUNT_MAX, socket -> serve(socket, handler));
     }
 
     /** The reply of the server at this address; null if there is none, which is the usual state of these ports. */
@@ -59,38 +52,18 @@ final class LineServer implements AutoCloseable {
     }
 
     int port() {
-        return listener.getLocalPort();
+        return loop.port();
     }
 
     @Override
     public void close() throws IOException {
-        listener.close();
+        loop.close();
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            connections.acquireUninterruptibly();
-            try {
-                Socket socket = listener.accept();
-                Daemons.start("line-server", () -> serve(socket));
-            } catch (IOException e) {
-                connections.release();
-                LOG.debug("cannot accept a connection: {}", e.toString());
-            }
-        }
-    }
-
-    private void serve(Socket socket) {
-        try {
-            socket.setSoTimeout(TIMEOUT_MS);
-            String reply = handler.apply(readLine(socket.getInputStream()));
-            socket.getOutputStream().write((reply + "\n").getBytes(UTF_8));
-        } catch (IOException e) {
-            LOG.debug("cannot serve {}: {}", socket.getRemoteSocketAddress(), e.toString());
-        } finally {
-            CloseHelper.quietClose(socket);
-            connections.release();
-        }
+    private static void serve(Socket socket, UnaryOperator<String> handler) throws IOException {
+        socket.setSoTimeout(TIMEOUT_MS);
+        String reply = handler.apply(readLine(socket.getInputStream()));
+        socket.getOutputStream().write((reply + "\n").getBytes(UTF_8));
     }
 
     private static String readLine(InputStream in) throws IOException {
