@@ -1,6 +1,7 @@
 package io.stele.ctl.text;
 
 import io.stele.transport.GoDuration;
+import io.stele.transport.GoLiteral;
 
 /**
  * Parses and formats numbers, booleans and durations as Go does, because etcdctl's users and their scripts rely on
@@ -9,65 +10,23 @@ import io.stele.transport.GoDuration;
 public final class GoNumber {
     private GoNumber() {}
 
-    /** Parses a 64-bit integer. With radix 0, a prefix 0x, 0o or 0b selects it, and _ may separate digits. */
+    /** See {@link GoLiteral#parseLong}. */
     public static long parseLong(String text, int radix) {
-        boolean negative = text.startsWith("-");
-        String digits = negative || text.startsWith("+") ? text.substring(1) : text;
-        int base = radix;
-        if (radix == 0) {
-            base = impliedRadix(digits);
-            digits = withoutPrefix(digits, base);
-        }
-        if (digits.isEmpty()) {
-            throw wrong(text, "invalid syntax");
-        }
-        for (int i = 0; i < digits.length(); i++) {
-            if (digits.charAt(i) >= 0x80 || Character.digit(digits.charAt(i), base) < 0) {
-                throw wrong(text, "invalid syntax");
-            }
-        }
         try {
-            return Long.parseLong(negative ? "-" + digits : digits, base);
+            return GoLiteral.parseLong(text, radix);
         } catch (NumberFormatException e) {
-            throw wrong(text, "value out of range");
+            throw invalid("ParseInt", text, "invalid syntax");
+        } catch (ArithmeticException e) {
+            throw invalid("ParseInt", text, "value out of range");
         }
-    }
-
-    private static int impliedRadix(String digits) {
-        if (digits.length() < 2 || digits.charAt(0) != '0') {
-            return 10;
-        }
-        return switch (digits.charAt(1)) {
-            case 'x', 'X' -> 16;
-            case 'b', 'B' -> 2;
-            default -> 8;
-        };
-    }
-
-    private static String withoutPrefix(String digits, int radix) {
-        if (radix == 10) {
-            return digits.length() > 1 && !digits.startsWith("_") && !digits.endsWith("_")
-                    ? digits.replace("_", "")
-                    : digits;
-        }
-        char second = digits.charAt(1);
-        boolean letter = radix != 8 || second == 'o' || second == 'O';
-        String rest = digits.substring(letter ? 2 : 1);
-        return rest.endsWith("_") ? "" : rest.replace("_", "");
-    }
-
-    private static IllegalArgumentException wrong(String text, String why) {
-        return new IllegalArgumentException("strconv.ParseInt: parsing " + GoQuote.quote(text) + ": " + why);
     }
 
     public static boolean parseBoolean(String text) {
-        return switch (text) {
-            case "1", "t", "T", "true", "TRUE", "True" -> true;
-            case "0", "f", "F", "false", "FALSE", "False" -> false;
-            default ->
-                throw new IllegalArgumentException(
-                        "strconv.ParseBool: parsing " + GoQuote.quote(text) + ": invalid syntax");
-        };
+        return GoLiteral.parseBoolean(text).orElseThrow(() -> invalid("ParseBool", text, "invalid syntax"));
+    }
+
+    private static IllegalArgumentException invalid(String function, String text, String reason) {
+        return new IllegalArgumentException("strconv." + function + ": parsing " + GoQuote.quote(text) + ": " + reason);
     }
 
     /** Nanoseconds of "1m30s", "1.5h", "300ms", "0". */

@@ -2,16 +2,13 @@ package io.stele.gateway.v2;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.transport.GoLiteral;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 
 /** The parameters of a request. Those in the body take precedence over those in the query string. */
 final class Form {
-    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
-    private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
-
     /** A request has a dozen at most, and each costs far more heap than its text. */
     private static final int FIELDS_MAX = 1000;
 
@@ -66,14 +63,8 @@ final class Form {
     }
 
     boolean flag(String name, String complaint) throws KeysException {
-        String text = fields.get(name);
-        if (text == null || FALSE.contains(text)) {
-            return false;
-        }
-        if (!TRUE.contains(text)) {
-            throw new KeysException(KeysError.INVALID_FIELD, complaint, 0);
-        }
-        return true;
+        return GoLiteral.parseBoolean(fields.getOrDefault(name, "false"))
+                .orElseThrow(() -> new KeysException(KeysError.INVALID_FIELD, complaint, 0));
     }
 
     /** 0 if the parameter is absent. */

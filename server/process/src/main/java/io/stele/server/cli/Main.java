@@ -6,8 +6,7 @@ import io.stele.server.WalDamageException;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
-import io.stele.server.config.GoBoolean;
-import io.stele.server.config.GoInteger;
+import io.stele.server.config.FlagValues;
 import io.stele.server.config.LaunchSettings;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
@@ -182,14 +181,14 @@ public final class Main implements Callable<Integer> {
         Subcommands.addTo(commandLine, args);
         commandLine.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, GroupedHelp::render);
 
-        CommandLine.ITypeConverter<Boolean> booleans = GoBoolean::parse;
+        CommandLine.ITypeConverter<Boolean> booleans = FlagValues::parseBoolean;
         commandLine.registerConverter(Boolean.class, booleans);
         commandLine.registerConverter(Boolean.TYPE, booleans);
         // Java 17 crashes while archiving two equal lambdas of an interface as old as picocli's (JDK-8274944).
-        CommandLine.ITypeConverter<Integer> integers = GoInteger::parseInt;
+        CommandLine.ITypeConverter<Integer> integers = FlagValues::parseInt;
         commandLine.registerConverter(Integer.class, integers);
         commandLine.registerConverter(Integer.TYPE, integers);
-        commandLine.registerConverter(Long.TYPE, GoInteger::parseLong);
+        commandLine.registerConverter(Long.TYPE, FlagValues::parseLong);
         commandLine.setOverwrittenOptionsAllowed(true); // as in etcd, the last value wins: wrappers append flags
         commandLine.setAllowSubcommandsAsOptionParameters(true); // a member may be called local
         CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF); // or it would warn about each

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.GoLiteral;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,13 +17,9 @@ final class FeatureGates {
     static boolean isEnabled(String gates, String alphaGate) {
         Map<String, String> values = parse(gates);
         String name = values.containsKey(alphaGate) ? alphaGate : ALL_ALPHA;
-        return switch (values.getOrDefault(name, "false")) {
-            case "1", "t", "T", "true", "True", "TRUE" -> true;
-            case "0", "f", "F", "false", "False", "FALSE" -> false;
-            default ->
-                throw new ConfigException(
-                        "--feature-gates: " + name + " must be true or false, got '" + values.get(name) + "'");
-        };
+        return GoLiteral.parseBoolean(values.getOrDefault(name, "false"))
+                .orElseThrow(() -> new ConfigException(
+                        "--feature-gates: " + name + " must be true or false, got '" + values.get(name) + "'"));
     }
 
     /** The names of the gates that have no effect. */
