@@ -1,8 +1,8 @@
 package io.stele.ctl;
 
 import io.stele.ctl.command.Command;
+import io.stele.ctl.command.CompletionChoices;
 import io.stele.ctl.command.Invocation;
-import io.stele.ctl.command.Suggestions;
 import io.stele.ctl.text.Console;
 import io.stele.ctl.text.Octets;
 import java.io.IOException;
@@ -43,12 +43,12 @@ final class Completion {
     /** Completes the last word. Prints {@code :files}, or a line for each choice: the word, a tab, its description. */
     static void complete(List<String> words, Console console) {
         int last = Math.max(0, words.size() - 1);
-        Suggestions suggestions =
-                Suggestions.of(CommandTable.ROOT, words.subList(0, last), words.isEmpty() ? "" : words.get(last));
-        if (suggestions.isFile()) {
+        CompletionChoices completions =
+                CompletionChoices.of(CommandTable.ROOT, words.subList(0, last), words.isEmpty() ? "" : words.get(last));
+        if (completions.isFile()) {
             console.println(":files");
         }
-        suggestions.choices().forEach(choice -> console.println(choice.word() + "\t" + choice.description()));
+        completions.choices().forEach(choice -> console.println(choice.word() + "\t" + choice.description()));
         console.flush();
     }
 }

@@ -4,9 +4,9 @@ import static io.stele.ctl.command.Connection.await;
 
 import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
+import io.stele.ctl.command.CompletionChoices;
 import io.stele.ctl.command.Invocation;
 import io.stele.ctl.command.LineSource;
-import io.stele.ctl.command.Suggestions;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.Octets;
 import io.stele.transport.PrivateFiles;
@@ -94,10 +94,10 @@ final class TerminalLines implements LineSource, AutoCloseable {
     private void complete(ParsedLine line, List<Candidate> candidates) {
         List<String> before = line.words().subList(0, line.wordIndex());
         String word = line.word().substring(0, line.wordCursor());
-        Suggestions suggestions = Suggestions.of(CommandTable.ROOT, before, word);
+        CompletionChoices completions = CompletionChoices.of(CommandTable.ROOT, before, word);
         String flag = word.startsWith("-") ? word.substring(0, word.indexOf('=') + 1) : "";
-        suggestions.choices().forEach(choice -> candidates.add(candidate(flag + choice.word(), choice.description())));
-        if (KEY_COMMANDS.contains(suggestions.command().name()) && before.size() == 1 && !word.startsWith("-")) {
+        completions.choices().forEach(choice -> candidates.add(candidate(flag + choice.word(), choice.description())));
+        if (KEY_COMMANDS.contains(completions.command().name()) && before.size() == 1 && !word.startsWith("-")) {
             keys(Octets.utf8(word), candidates);
         }
     }

@@ -3,6 +3,7 @@ package io.stele.ctl.command;
 import io.stele.ctl.text.CliException;
 import io.stele.ctl.text.GoNumber;
 import io.stele.ctl.text.GoQuote;
+import io.stele.transport.EditDistance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -91,7 +92,7 @@ public final class CommandLine {
         Command nearest = null;
         int least = MISTAKES_MAX + 1;
         for (Command child : command.children()) {
-            int distance = child.name().startsWith(word) ? 0 : distance(word, child.name());
+            int distance = child.name().startsWith(word) ? 0 : EditDistance.of(word, child.name(), 2);
             if (distance < least && (distance == 0 || sharesTwoLetters(word, child.name()))) {
                 least = distance;
                 nearest = child;
@@ -111,23 +112,6 @@ public final class CommandLine {
 
     static String hint(Command command) {
         return "\nRun '" + command.path() + " --help' for usage.";
-    }
-
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
     }
 
     private void parseFlags(List<String> words) {

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.EditDistance;
 import java.util.Collection;
 import java.util.Comparator;
 
@@ -22,22 +23,7 @@ final class Spelling {
                 .orElse(null);
     }
 
-    /** Insertions, deletions, replacements and swaps of neighbours that turn one text into the other. */
     private static int edits(String a, String b) {
-        int[][] cost = new int[a.length() + 1][b.length() + 1];
-        for (int i = 0; i <= a.length(); i++) {
-            for (int j = 0; j <= b.length(); j++) {
-                if (i == 0 || j == 0) {
-                    cost[i][j] = i + j;
-                    continue;
-                }
-                int replaced = cost[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                cost[i][j] = Math.min(replaced, Math.min(cost[i - 1][j], cost[i][j - 1]) + 1);
-                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    cost[i][j] = Math.min(cost[i][j], cost[i - 2][j - 2] + 1);
-                }
-            }
-        }
-        return cost[a.length()][b.length()];
+        return EditDistance.of(a, b, 1);
     }
 }

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
  * @param command the command that the earlier words name
  * @param isFile whether the word is a file name
  */
-public record Suggestions(Command command, List<Choice> choices, boolean isFile) {
+public record CompletionChoices(Command command, List<Choice> choices, boolean isFile) {
     /** A completed word. Its description may be empty. */
     public record Choice(String word, String description) {}
 
     /** {@code before}: the words between the program's name and this word. They need not be valid. */
-    public static Suggestions of(Command root, List<String> before, String word) {
+    public static CompletionChoices of(Command root, List<String> before, String word) {
         Command command = root;
         Flag valueOf = null;
         boolean isHelp = false;
@@ -25,7 +25,7 @@ public record Suggestions(Command command, List<Choice> choices, boolean isFile)
             if (valueOf != null) {
                 valueOf = null;
             } else if (earlier.equals("--")) {
-                return new Suggestions(command, List.of(), false);
+                return new CompletionChoices(command, List.of(), false);
             } else if (earlier.startsWith("-")) {
                 Flag flag = flag(command, earlier);
                 valueOf = flag != null && flag.takesValue() ? flag : null;
@@ -70,10 +70,10 @@ public record Suggestions(Command command, List<Choice> choices, boolean isFile)
         return flags.stream();
     }
 
-    private static Suggestions values(Command command, Flag flag, String word) {
+    private static CompletionChoices values(Command command, Flag flag, String word) {
         String name = flag == null ? "" : flag.name();
         if (name.matches("(dest-)?(cacert|cert|key)")) {
-            return new Suggestions(command, List.of(), true);
+            return new CompletionChoices(command, List.of(), true);
         }
         String values = switch (name) {
             case Invocation.WRITE_OUT -> "fields json simple table";
@@ -86,9 +86,9 @@ public record Suggestions(Command command, List<Choice> choices, boolean isFile)
         return matching(command, plain(values), word);
     }
 
-    private static Suggestions arguments(Command command, int index, String word) {
+    private static CompletionChoices arguments(Command command, int index, String word) {
         if (index == 0 && command.usage().contains("<filename>")) {
-            return new Suggestions(command, List.of(), true);
+            return new CompletionChoices(command, List.of(), true);
         }
         boolean isPermission = index == 1 && command.usage().contains("<permission type>");
         return matching(command, plain(isPermission ? "read readwrite write" : ""), word);
@@ -98,8 +98,8 @@ public record Suggestions(Command command, List<Choice> choices, boolean isFile)
         return words.isEmpty() ? Stream.of() : Stream.of(words.split(" ", -1)).map(each -> new Choice(each, ""));
     }
 
-    private static Suggestions matching(Command command, Stream<Choice> choices, String prefix) {
-        return new Suggestions(
+    private static CompletionChoices matching(Command command, Stream<Choice> choices, String prefix) {
+        return new CompletionChoices(
                 command,
                 choices.filter(choice -> choice.word.startsWith(prefix)).toList(),
                 false);
