@@ -30,8 +30,7 @@ final class ImportCyclesTest {
     void shouldHaveNoCycleBetweenPackages() throws IOException {
         for (String module : matches(MODULE, Files.readString(ROOT.resolve("pom.xml")))) {
             Path sources = ROOT.resolve(module).resolve("src/main/java");
-            // The simulator's worlds call their checks, and the checks inspect the worlds.
-            if (Files.isDirectory(sources) && !module.equals("system-tests/simulator")) {
+            if (Files.isDirectory(sources)) {
                 try (Stream<Path> files = Files.walk(sources)) {
                     for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                         add(file.getFileName().toString(), Files.readString(file));

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns off the logs of simulated nodes: the timeline replaces them, and formatting them slows a run down. */
+/** Turns off the logs of simulated nodes: the trace replaces them, and formatting them slows a run down. */
 public final class NodeLogs {
     private NodeLogs() {}
 

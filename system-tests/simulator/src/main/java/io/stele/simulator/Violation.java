@@ -22,15 +22,15 @@ public final class Violation extends RuntimeException {
     }
 
     /** Runs a simulation, and returns its violation or null. Any other failure is a violation too. */
-    public static Violation of(Runnable run, Timeline timeline) {
+    public static Violation of(Runnable run, Trace trace) {
         try {
             run.run();
             return null;
         } catch (Violation violation) {
-            timeline.log("VIOLATION " + violation.getMessage());
+            trace.log("VIOLATION " + violation.getMessage());
             return violation;
         } catch (RuntimeException | Error e) {
-            timeline.log("FAILED " + e);
+            trace.log("FAILED " + e);
             return new Violation("no failure without a cause", e.toString(), e);
         }
     }

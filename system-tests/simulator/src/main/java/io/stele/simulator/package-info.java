@@ -1,2 +1,2 @@
-/** The deterministic simulation of a single node, and the parts that it shares with the cluster simulation. */
+/** What all simulations share: time, random numbers, the trace, the coverage, and hooks for planted bugs. */
 package io.stele.simulator;

@@ -1,12 +1,13 @@
 package io.stele.simulator.check;
 
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.consensus.log.Entry;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.Call;
 import io.stele.transport.ReplySplitter;

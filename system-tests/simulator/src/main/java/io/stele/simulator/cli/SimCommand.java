@@ -2,12 +2,12 @@ package io.stele.simulator.cli;
 
 import io.stele.server.config.Version;
 import io.stele.simulator.Ports;
-import io.stele.simulator.Simulation;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.cluster.ClusterSimulation;
+import io.stele.simulator.single.Simulation;
 import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -44,8 +44,10 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "run one seed; if it fails, print the last events")
     private Long seed;
 
-    @Option(names = "--timeline", description = "with --seed: print every event")
-    private boolean timeline;
+    @Option(
+            names = {"--trace", "--timeline"},
+            description = "with --seed: print every event")
+    private boolean trace;
 
     @Option(
             names = "--seeds",
@@ -126,7 +128,7 @@ public final class SimCommand implements Callable<Integer> {
 
     private int runOne(long number) {
         ArrayDeque<String> lastLines = new ArrayDeque<>();
-        Consumer<String> listener = timeline
+        Consumer<String> listener = trace
                 ? System.out::println
                 : line -> {
                     lastLines.add(line);
@@ -143,7 +145,7 @@ public final class SimCommand implements Callable<Integer> {
         }
         lastLines.forEach(System.out::println);
         System.out.printf(Locale.ROOT, "trace %016x%n", verdict.traceHash());
-        Report.violation(verdict, replay(number) + " --timeline");
+        Report.violation(verdict, replay(number) + " --trace");
         return 1;
     }
 }

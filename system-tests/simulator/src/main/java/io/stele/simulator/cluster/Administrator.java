@@ -10,8 +10,8 @@ import io.stele.server.node.Joining;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.PromotionCheck;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MemberOperation;
@@ -36,7 +36,7 @@ final class Administrator {
     private final SplittableRandom random;
     private final SplittableRandom variants;
     private final PromotionCheck promotions;
-    private final int place;
+    private final int slot;
     private final List<SimMember> retiring = new ArrayList<>();
 
     /** The retiring members whose removal has left a single voter. */
@@ -56,22 +56,22 @@ final class Administrator {
         random = world.prng.stream(Decision.ADMIN, 0, 0);
         variants = world.prng.stream(Decision.ADMIN, 1, 0);
         promotions = new PromotionCheck(world.coverage);
-        place = world.scheduler.add(this::turn);
+        slot = world.scheduler.add(this::turn);
         nextActionNs = world.time.nanoTime() + ClusterOptions.around(random, world.options.membershipChangeIntervalNs);
-        world.scheduler.set(place, nextActionNs);
+        world.scheduler.set(slot, nextActionNs);
     }
 
     void end() {
         if (asked != null && success != Sometimes.LEADER_MOVED) {
             world.coverage.note(Sometimes.FAULTS_ENDED_DURING_MEMBERSHIP_CHANGE);
         }
-        world.scheduler.set(place, Scheduler.NEVER);
+        world.scheduler.set(slot, Scheduler.NEVER);
         disconnect();
     }
 
     private void turn() {
         long nowNs = world.time.nanoTime();
-        world.scheduler.set(place, nowNs + LOOK_NS);
+        world.scheduler.set(slot, nowNs + LOOK_NS);
         reconcile();
         listen(nowNs);
         if (asked == null && nowNs >= nextActionNs) {

@@ -29,7 +29,7 @@ final class AuthAdministrator {
     }
 
     private void turn() {
-        if (world.isFaultPhaseOver) {
+        if (world.run.isFaultPhaseOver) {
             return;
         }
         schedule();

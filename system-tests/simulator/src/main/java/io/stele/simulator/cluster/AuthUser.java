@@ -1,11 +1,11 @@
 package io.stele.simulator.cluster;
 
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.CanonicalReply;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
@@ -81,7 +81,7 @@ final class AuthUser implements ConnectedClient {
     }
 
     private void turn() {
-        if (world.isFaultPhaseOver) {
+        if (world.run.isFaultPhaseOver) {
             return;
         }
         schedule();
@@ -133,7 +133,7 @@ final class AuthUser implements ConnectedClient {
 
     @Override
     public void onFrame(byte[] frame) {
-        world.timeline.fold(frame);
+        world.trace.fold(frame);
         int templateId = Messages.templateId(frame);
         if (templateId == WatchEventsDecoder.TEMPLATE_ID) {
             world.answers.access().onEvent(user, WATCHED_KEY, CanonicalReply.revision(frame), watched.applied());

@@ -6,6 +6,7 @@ import io.stele.consensus.Raft;
 import io.stele.consensus.Role;
 import io.stele.server.node.Node;
 import io.stele.simulator.Sometimes;
+import io.stele.simulator.cluster.check.TrackedMember;
 import io.stele.transport.peer.codec.DigestProbeDecoder;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
@@ -17,7 +18,7 @@ import org.agrona.collections.Long2LongHashMap;
 /** Counts the situations in which seeds have found bugs, so that tests can require a run to reach them. */
 final class BugSituations {
     /** What one process of a member has done so far. */
-    private static final class History {
+    private static final class ProcessRecord {
         private long ledTerm;
         private long epochAsLeader;
         private boolean wasLeader;
@@ -28,8 +29,8 @@ final class BugSituations {
     }
 
     private final ClusterWorld world;
-    private final Int2ObjectHashMap<History> histories = new Int2ObjectHashMap<>();
-    private final Long2LongHashMap incarnationOfBootId = new Long2LongHashMap(0);
+    private final Int2ObjectHashMap<ProcessRecord> records = new Int2ObjectHashMap<>();
+    private final Long2LongHashMap bootNumberOfBootId = new Long2LongHashMap(0);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ForwardedRequestDecoder request = new ForwardedRequestDecoder();
     private final ForwardedReplyDecoder reply = new ForwardedReplyDecoder();
@@ -39,64 +40,62 @@ final class BugSituations {
     }
 
     void onOpened(SimMember member) {
-        histories.put(member.number, new History());
+        records.put(member.number, new ProcessRecord());
     }
 
     /** The member's duty cycle is over. */
     void onCycle(SimMember member, boolean hasApplied) {
-        History history = histories.get(member.number);
+        ProcessRecord seen = records.get(member.number);
         Node node = member.node();
-        if (node.isFenced() && !history.wasFenced) {
-            noteIf(history.wasLeader, Sometimes.LEADER_FENCED);
+        if (node.isFenced() && !seen.wasFenced) {
+            noteIf(seen.wasLeader, Sometimes.LEADER_FENCED);
             noteIf(hasApplied, Sometimes.FENCED_IN_CYCLE_THAT_APPLIED);
             noteIf(world.prefix.lastIndex() == 0, Sometimes.STATE_LOST_BEFORE_FIRST_ENTRY);
         }
         noteIf(
-                member.installCount() > 0
-                        && member.log.durableTo() == node.machine().installedIndex()
-                        && node.log().lastIndex() > member.log.durableTo(),
+                member.tracked.installCount() > 0
+                        && member.tracked.log.durableTo() == node.machine().installedIndex()
+                        && node.log().lastIndex() > member.tracked.log.durableTo(),
                 Sometimes.APPEND_AFTER_SNAPSHOT_BEFORE_FSYNC);
-        history.wasFenced = node.isFenced();
-        history.wasLeader = member.isLeader();
+        seen.wasFenced = node.isFenced();
+        seen.wasLeader = member.isLeader();
         if (member.isLeader()) {
-            onLeaderCycle(history, node.raft(), member.applied(), hasApplied);
+            onLeaderCycle(seen, node.raft(), member.applied(), hasApplied);
         }
     }
 
-    private void onLeaderCycle(History history, Raft raft, long appliedIndex, boolean hasApplied) {
+    private void onLeaderCycle(ProcessRecord seen, Raft raft, long appliedIndex, boolean hasApplied) {
         long nowNs = world.time.nanoTime();
-        if (raft.term() != history.ledTerm) {
-            noteIf(
-                    history.ledTerm != 0 && raft.logEpoch() != history.epochAsLeader,
-                    Sometimes.REELECTED_AFTER_TRUNCATION);
-            history.ledTerm = raft.term();
-            history.epochAsLeader = raft.logEpoch();
-            history.commitMovedNs = nowNs;
-            history.applyMovedNs = nowNs;
+        if (raft.term() != seen.ledTerm) {
+            noteIf(seen.ledTerm != 0 && raft.logEpoch() != seen.epochAsLeader, Sometimes.REELECTED_AFTER_TRUNCATION);
+            seen.ledTerm = raft.term();
+            seen.epochAsLeader = raft.logEpoch();
+            seen.commitMovedNs = nowNs;
+            seen.applyMovedNs = nowNs;
         }
-        if (raft.commitIndex() != history.commitIndex || raft.commitIndex() == raft.lastIndex()) {
+        if (raft.commitIndex() != seen.commitIndex || raft.commitIndex() == raft.lastIndex()) {
             noteIf(
-                    nowNs - history.commitMovedNs > SECOND_NS && raft.commitIndex() != history.commitIndex,
+                    nowNs - seen.commitMovedNs > SECOND_NS && raft.commitIndex() != seen.commitIndex,
                     Sometimes.LEADER_COMMIT_STALLED_A_SECOND);
-            history.commitIndex = raft.commitIndex();
-            history.commitMovedNs = nowNs;
+            seen.commitIndex = raft.commitIndex();
+            seen.commitMovedNs = nowNs;
         }
         if (hasApplied || appliedIndex == raft.commitIndex()) {
-            noteIf(hasApplied && nowNs - history.applyMovedNs > SECOND_NS, Sometimes.LEADER_APPLY_LAGGED_A_SECOND);
-            history.applyMovedNs = nowNs;
+            noteIf(hasApplied && nowNs - seen.applyMovedNs > SECOND_NS, Sometimes.LEADER_APPLY_LAGGED_A_SECOND);
+            seen.applyMovedNs = nowNs;
         }
     }
 
-    void onSend(SimMember sender, long receiverId, DirectBuffer buffer, int offset) {
+    void onSend(TrackedMember sender, long receiverId, DirectBuffer buffer, int offset) {
         switch (header.wrap(buffer, offset).templateId()) {
             case ForwardedRequestDecoder.TEMPLATE_ID ->
-                incarnationOfBootId.put(
+                bootNumberOfBootId.put(
                         request.wrapAndApplyHeader(buffer, offset, header).bootId(), sender.bootNumber());
             case ForwardedReplyDecoder.TEMPLATE_ID -> {
                 SimMember receiver = world.memberById(receiverId);
-                long incarnation = incarnationOfBootId.get(
+                long bootNumber = bootNumberOfBootId.get(
                         reply.wrapAndApplyHeader(buffer, offset, header).bootId());
-                noteIf(receiver.isUp() && receiver.bootNumber() != incarnation, Sometimes.REPLY_TO_RESTARTED_FORWARDER);
+                noteIf(receiver.isUp() && receiver.bootNumber() != bootNumber, Sometimes.REPLY_TO_RESTARTED_FORWARDER);
             }
             case DigestProbeDecoder.TEMPLATE_ID -> {
                 SimMember receiver = world.memberById(receiverId);
@@ -108,7 +107,7 @@ final class BugSituations {
                                         .members()
                                         .membership()
                                         .isEmpty(),
-                        Sometimes.DIGEST_PROBE_TO_MEMBER_WITHOUT_STATE);
+                        Sometimes.DIGEST_REQUEST_TO_MEMBER_WITHOUT_STATE);
             }
             default -> {}
         }
@@ -118,7 +117,9 @@ final class BugSituations {
         noteIf(
                 member.disk.names().stream().anyMatch(name -> name.startsWith("incoming")),
                 Sometimes.STOPPED_WHILE_RECEIVING_SNAPSHOT);
-        noteIf(member.log.isTruncating(member.node().raft().logEpoch()), Sometimes.STOPPED_WHILE_TRUNCATING_LOG);
+        noteIf(
+                member.tracked.log.isTruncating(member.node().raft().logEpoch()),
+                Sometimes.STOPPED_WHILE_TRUNCATING_LOG);
     }
 
     void onWrite(SimMember member) {
@@ -130,7 +131,7 @@ final class BugSituations {
     void onFaultsEnding() {
         noteIf(world.leader() == null, Sometimes.FAULTS_ENDED_WITHOUT_LEADER);
         for (SimMember member : world.up()) {
-            noteIf(member.isStalled(), Sometimes.FAULTS_ENDED_WITH_STALLED_DISK);
+            noteIf(member.threads.isDiskStalled(), Sometimes.FAULTS_ENDED_WITH_STALLED_DISK);
             noteIf(
                     member.node().raft().role() == Role.CANDIDATE
                             || member.node().raft().role() == Role.PRE_CANDIDATE,

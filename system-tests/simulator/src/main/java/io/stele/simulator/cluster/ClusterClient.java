@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
@@ -24,7 +24,7 @@ final class ClusterClient implements ConnectedClient {
     private final int number;
     private final Workload workload;
     private final SplittableRandom random;
-    private final int place;
+    private final int slot;
 
     /** Unanswered calls, oldest first. */
     private final Map<Long, Call> waiting = new LinkedHashMap<>();
@@ -41,8 +41,8 @@ final class ClusterClient implements ConnectedClient {
         this.number = number;
         workload = new Workload(world.options.workload);
         random = world.prng.stream(Decision.CLIENT, number, 0);
-        place = world.scheduler.add(this::turn);
-        world.scheduler.set(place, world.time.nanoTime() + random.nextLong(world.options.thinkNs));
+        slot = world.scheduler.add(this::turn);
+        world.scheduler.set(slot, world.time.nanoTime() + random.nextLong(world.options.thinkNs));
     }
 
     /** A client that sends only the requests that it is given. */
@@ -71,12 +71,12 @@ final class ClusterClient implements ConnectedClient {
         if (!requiresReply() && cutOneIn > 0 && random.nextInt(cutOneIn) == 0) {
             cut();
         }
-        world.scheduler.set(place, nowNs + ClusterOptions.around(random, world.options.thinkNs));
+        world.scheduler.set(slot, nowNs + ClusterOptions.around(random, world.options.thinkNs));
     }
 
     /** In the recovery phase, every request must get a reply. */
     private boolean requiresReply() {
-        return waitsForEver || world.isFaultPhaseOver;
+        return waitsForEver || world.run.isFaultPhaseOver;
     }
 
     private boolean isOverdue(long nowNs) {
@@ -137,8 +137,8 @@ final class ClusterClient implements ConnectedClient {
         if (call.mayWrite()) {
             world.situations.onWrite(member);
         }
-        world.timeline.fold(call.correlationId);
-        if (world.timeline.isRead()) {
+        world.trace.fold(call.correlationId);
+        if (world.trace.isRead()) {
             world.log("client " + number + " sends " + member + " " + call);
         }
         waiting.put(call.correlationId, call);
@@ -158,7 +158,7 @@ final class ClusterClient implements ConnectedClient {
 
     @Override
     public void onFrame(byte[] frame) {
-        world.timeline.fold(frame);
+        world.trace.fold(frame);
         Call call = waiting.get(CanonicalReply.correlationId(frame));
         if (call == null) {
             throw new Violation(
@@ -170,12 +170,12 @@ final class ClusterClient implements ConnectedClient {
         if (!CanonicalReply.isPartial(frame)) {
             waiting.remove(call.correlationId);
             call.returnedNs = world.time.nanoTime();
-            if (world.timeline.isRead()) {
+            if (world.trace.isRead()) {
                 String error = CanonicalReply.errorText(frame);
                 world.log("client " + number + " is answered by " + member + " " + call
                         + (error == null ? "" : ": " + error));
             }
-            if (world.hasOneHistory()) {
+            if (world.hasOneTimeline()) {
                 world.answers.onAnswered(call);
             }
             listener.accept(call);

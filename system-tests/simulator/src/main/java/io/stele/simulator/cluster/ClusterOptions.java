@@ -86,7 +86,7 @@ final class ClusterOptions {
     final int rotMax;
 
     /** One in this many duty cycles is slow and polls control messages meanwhile; 0 for none. */
-    final int longTurnOneIn;
+    final int slowCycleOneIn;
 
     /** The administrator keeps at least this many voters. */
     final int votersMin;
@@ -131,7 +131,7 @@ final class ClusterOptions {
         leaseCheckpointMs = draw(Feature.FREQUENT_LEASE_CHECKPOINTS, 500, 4000, TimeUnit.MINUTES.toMillis(5));
         once = has(Feature.EXACTLY_ONCE) ? new ExactlyOnceOptions(stream(Feature.EXACTLY_ONCE)) : null;
         workload.sparedFrom = once == null ? null : EXACTLY_ONCE_KEYS.getBytes(StandardCharsets.US_ASCII);
-        longTurnOneIn = (int) draw(Feature.SLOW_CYCLES, 10, 1000, 0);
+        slowCycleOneIn = (int) draw(Feature.SLOW_CYCLES, 10, 1000, 0);
         if (has(Feature.LONG_VALUES)) {
             lengthenValues();
         }
@@ -297,7 +297,7 @@ final class ClusterOptions {
                 + (watches == null ? "" : ", " + watches) + (leases == null ? "" : ", " + leases)
                 + (once == null ? "" : ", " + once) + (injects(ClusterFault.ROT) ? ", rot" : "")
                 + (injects(ClusterFault.OLD_IMAGE) ? ", old images" : "")
-                + (longTurnOneIn == 0 ? "" : ", one duty cycle in " + longTurnOneIn + " is slow")
+                + (slowCycleOneIn == 0 ? "" : ", one duty cycle in " + slowCycleOneIn + " is slow")
                 + (has(Feature.PORT_UNREACHABLE) ? ", hosts report unreachable ports" : "")
                 + (rolloutNs > 0 ? ", rolling upgrade from level " + oldLevel() : "")
                 + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "")

@@ -27,7 +27,7 @@ public final class ClusterSimulation {
         return run(seed, ClusterPorts.NO_BUGS, null);
     }
 
-    /** Runs a seed; {@code listener} takes a readable timeline and may be null. */
+    /** Runs a seed; {@code listener} takes a readable trace and may be null. */
     public static Verdict run(long seed, ClusterPorts ports, Consumer<String> listener) {
         return run(seed, ports, listener, ClusterSimulation::injectFaults);
     }
@@ -44,10 +44,9 @@ public final class ClusterSimulation {
             long seed, ClusterPorts ports, Consumer<String> listener, Consumer<ClusterSimulation> faultPhase) {
         NodeLogs.silence();
         ClusterSimulation simulation = new ClusterSimulation(seed, ports, listener);
-        Violation violation = Violation.of(() -> simulation.run(faultPhase), simulation.world.timeline);
+        Violation violation = Violation.of(() -> simulation.run(faultPhase), simulation.world.trace);
         simulation.world.noteRun();
-        return new Verdict(
-                "cluster seed " + seed, violation, simulation.world.timeline.hash(), simulation.world.coverage);
+        return new Verdict("cluster seed " + seed, violation, simulation.world.trace.hash(), simulation.world.coverage);
     }
 
     private void injectFaults() {
@@ -74,6 +73,6 @@ public final class ClusterSimulation {
         world.endEnvironment();
         world.rollout.finish();
         new Recovery(world, administrator, world.random(Decision.FAULT, 11)).run();
-        world.answers.checkHistories();
+        world.answers.checkLinearizability();
     }
 }

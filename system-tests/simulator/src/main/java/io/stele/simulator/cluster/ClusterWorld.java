@@ -12,7 +12,7 @@ import io.stele.simulator.NodeSettings;
 import io.stele.simulator.Prng;
 import io.stele.simulator.SimTime;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.Timeline;
+import io.stele.simulator.Trace;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.DiskCheck;
@@ -22,6 +22,7 @@ import io.stele.simulator.cluster.check.LeaseCheck;
 import io.stele.simulator.cluster.check.LevelCheck;
 import io.stele.simulator.cluster.check.LockCheck;
 import io.stele.simulator.cluster.check.RaftChecks;
+import io.stele.simulator.cluster.check.TrackedMember;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.peer.sim.SimPeerNetwork;
@@ -34,16 +35,21 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Drives a {@link Testbed} and its clients from a seed, and passes every event to the checks. */
-public final class ClusterWorld {
+final class ClusterWorld {
     private static final long LEASE_POLL_INTERVAL_NS = 100 * MS_NS;
 
+    final ClusterRun run;
+
+    // The parts of the run that most drivers and clients use.
     final Prng prng;
     final ClusterOptions options;
     final ClusterPorts ports;
-    final SimTime time = new SimTime();
-    final Scheduler scheduler = new Scheduler(time);
-    public final Coverage coverage = new Coverage();
-    public final Timeline timeline;
+    final SimTime time;
+    final Scheduler scheduler;
+    final Coverage coverage;
+    final Trace trace;
+    final CommittedPrefix prefix;
+
     final NetworkFaults networkFaults;
     final SimPeerNetwork network;
     final List<SimMember> members = new ArrayList<>();
@@ -51,7 +57,6 @@ public final class ClusterWorld {
     final List<WatchClient> watchers = new ArrayList<>();
     final List<LeaseClient> holders = new ArrayList<>();
     final List<ExactlyOnceClient> writers = new ArrayList<>();
-    final CommittedPrefix prefix = new CommittedPrefix();
     final RaftChecks raft;
     final ClusterReplyCheck answers;
     final LeaseCheck leases;
@@ -62,18 +67,13 @@ public final class ClusterWorld {
     final BackupCheck backups = new BackupCheck(this);
     final Divergence divergence = new Divergence();
     final Testbed testbed;
+    private final List<OldImages> images = new ArrayList<>();
     private int leaseSlot;
     private long turnCount;
     private long lastCorrelationId;
 
-    /** In force during the faults and the {@link ProgressCheck}. */
-    Environment environment;
-
-    /** Whether the fault phase is over. */
-    boolean isFaultPhaseOver;
-
     /** False once a script may have made several clusters of the members. */
-    private boolean hasOneHistory = true;
+    private boolean hasOneTimeline = true;
 
     /** Called when a member's process has ended. */
     Consumer<SimMember> onEnded = member -> {};
@@ -82,20 +82,24 @@ public final class ClusterWorld {
         this.prng = prng;
         this.options = options;
         this.ports = ports;
-        environment = options.environment;
-        timeline = new Timeline(time, listener);
+        run = new ClusterRun(prng, options, ports, listener);
+        time = run.time;
+        scheduler = run.scheduler;
+        coverage = run.coverage;
+        trace = run.trace;
+        prefix = run.prefix;
         networkFaults = new NetworkFaults(this, options.networkFaults);
         testbed = new Testbed(options.memberCount, time, networkFaults);
         network = testbed.network().sealed(options.has(Feature.SEALED_FRAMES));
         rollout = new Rollout(this);
         levels = new LevelCheck(coverage, options.oldLevel());
-        raft = new RaftChecks(this::memberById, coverage);
+        raft = new RaftChecks(this::trackedById, coverage);
         ReferenceModel model =
                 options.once == null ? new ReferenceModel() : new ReferenceModel(options.once.sessionsMax);
         answers = new ClusterReplyCheck(model, prefix, coverage);
         leases = new LeaseCheck(time, answers.model(), coverage, options.driftPpmMax, options.electionMs * MS_NS);
         for (SimHost host : testbed.initialHosts()) {
-            members.add(new SimMember(this, members.size(), host));
+            addMember(host);
         }
         for (int i = 0; i < options.workload.clientCount; i++) {
             clients.add(new ClusterClient(this, i));
@@ -115,37 +119,52 @@ public final class ClusterWorld {
         }
     }
 
-    /** Adds a line to the timeline. */
+    /** Adds a line to the trace. */
     void log(String line) {
-        timeline.log(line);
+        trace.log(line);
     }
 
     /**
-     * Ends the checks that assume one history, while all members are stopped. Those of one member go on: its files,
+     * Ends the checks that assume one timeline, while all members are stopped. Those of one member go on: its files,
      * its state, its feature level, and that it stops only with a cause.
      */
-    void allowSeveralHistories() {
+    void allowSeveralTimelines() {
         assert up().isEmpty();
-        answers.checkHistories();
-        hasOneHistory = false;
+        answers.checkLinearizability();
+        hasOneTimeline = false;
     }
 
-    boolean hasOneHistory() {
-        return hasOneHistory;
+    boolean hasOneTimeline() {
+        return hasOneTimeline;
     }
 
     void endEnvironment() {
-        environment = Environment.NONE;
+        run.environment = Environment.NONE;
         network.deliverAll();
         members.forEach(SimMember::resume);
     }
 
     /** Starts a member that has been added to the cluster. */
     SimMember join(Joining joining) {
-        SimMember member = new SimMember(this, members.size(), testbed.addHost("m" + (members.size() + 1), joining));
-        members.add(member);
+        SimMember member = addMember(testbed.addHost("m" + (members.size() + 1), joining));
         member.boot();
         return member;
+    }
+
+    private SimMember addMember(SimHost host) {
+        SimMember member = new SimMember(this, members.size(), host);
+        members.add(member);
+        images.add(new OldImages(this, member));
+        return member;
+    }
+
+    OldImages imagesOf(SimMember member) {
+        return images.get(member.number);
+    }
+
+    private TrackedMember trackedById(long memberId) {
+        SimMember member = memberById(memberId);
+        return member == null ? null : member.tracked;
     }
 
     SimMember memberById(long memberId) {
@@ -201,15 +220,11 @@ public final class ClusterWorld {
 
     // Events from members
 
-    void onOpening(SimMember member) {
-        raft.onOpening(member);
-    }
-
     void onOpened(SimMember member) {
-        timeline.fold(member.number);
-        timeline.fold(member.node().log().lastIndex());
-        if (!hasOneHistory) {
-            levels.onOpened(member);
+        trace.fold(member.number);
+        trace.fold(member.node().log().lastIndex());
+        if (!hasOneTimeline) {
+            levels.onOpened(member.tracked);
             DiskCheck.running(member.node());
             return;
         }
@@ -221,9 +236,9 @@ public final class ClusterWorld {
         }
         situations.onOpened(member);
         member.rot.onOpened();
-        raft.onOpened(member);
-        levels.onOpened(member);
-        divergence.check(member);
+        raft.onOpened(member.tracked);
+        levels.onOpened(member.tracked);
+        divergence.check(member.tracked);
         if (member.rot.isDamaged()) {
             noteDamage(member);
         } else {
@@ -247,9 +262,9 @@ public final class ClusterWorld {
     }
 
     void onNodeTurn(SimMember member) {
-        timeline.step(++turnCount);
+        trace.step(++turnCount);
         backups.onNodeTurn();
-        timeline.fold(member.number);
+        trace.fold(member.number);
     }
 
     void onInstalled(SimMember member, long logIndex) {
@@ -280,14 +295,14 @@ public final class ClusterWorld {
 
     /** A member's duty cycle is over, and it has applied the entries after {@code from}. */
     void onMoved(SimMember member, long from, long to) {
-        raft.onMoved(member);
+        raft.onMoved(member.tracked);
         onApplied(member, from, to);
         member.rot.noteDetection();
         checkNoFalseCorruption(member);
         situations.onCycle(member, to > from);
         if (to != from && !member.node().isFenced()) { // a fenced member may have stopped within an entry
-            levels.check(member);
-            divergence.check(member);
+            levels.check(member.tracked);
+            divergence.check(member.tracked);
         }
     }
 
@@ -298,12 +313,12 @@ public final class ClusterWorld {
                 if (answers.onApplied(logIndex, prefix.entry(logIndex))) {
                     leases.onApplied(logIndex, prefix.entry(logIndex));
                 }
-                timeline.fold(logIndex);
+                trace.fold(logIndex);
                 backups.onApplied();
             }
         }
         if (to > from) {
-            levels.onApplied(member, to == prefix.lastIndex());
+            levels.onApplied(member.tracked, to == prefix.lastIndex());
         }
     }
 
@@ -315,7 +330,7 @@ public final class ClusterWorld {
         if (!hasCause) {
             throw new Violation("no failure without a cause", member + ": " + e.getMessage(), e);
         }
-        if (isFaultPhaseOver && member.diskFaults.errorHappened()) {
+        if (run.isFaultPhaseOver && member.diskFaults.errorHappened()) {
             // The node learns of another thread's failed write only later, when the nemesis may have ended.
             coverage.note(Sometimes.STOPPED_ON_ERROR_AFTER_FAULT_PHASE);
             scheduler.once(time.nanoTime(), member::boot);
@@ -329,9 +344,9 @@ public final class ClusterWorld {
     }
 
     void onEnding(SimMember member) {
-        if (member.isUp() && hasOneHistory) {
+        if (member.isUp() && hasOneTimeline) {
             situations.onEnding(member);
-            raft.onEnding(member);
+            raft.onEnding(member.tracked);
             if (member.node().machine().indexes().queries().indexedCount() > 0) {
                 coverage.note(Sometimes.SELECT_USED_POSTINGS);
             }

@@ -8,17 +8,17 @@ import io.stele.storage.wal.Superblock;
 
 /** Observes the disk calls of one member process, and injects a fault at one of them on request. */
 final class DiskFaultInjector implements FaultPlan {
-    private final ClusterWorld world;
-    private final SimMember member;
+    private final ClusterRun run;
+    private final String memberName;
     private long callsLeft;
     private DiskFault fault = DiskFault.NONE;
     private boolean errorHappened;
     private boolean pageSyncFailed;
     private boolean voteSynced = true;
 
-    DiskFaultInjector(ClusterWorld world, SimMember member) {
-        this.world = world;
-        this.member = member;
+    DiskFaultInjector(ClusterRun run, String memberName) {
+        this.run = run;
+        this.memberName = memberName;
     }
 
     /** Injects the fault after skipping this many calls. */
@@ -45,7 +45,7 @@ final class DiskFaultInjector implements FaultPlan {
 
     @Override
     public DiskFault onCall(long call, DiskOperation operation, String name) {
-        world.coverage.note(Total.PORT_CALLS);
+        run.coverage.note(Total.PORT_CALLS);
         if (operation == DiskOperation.SYNC && name.startsWith(Superblock.NAME)) {
             voteSynced = true;
         }
@@ -56,8 +56,8 @@ final class DiskFaultInjector implements FaultPlan {
         fault = DiskFault.NONE;
         errorHappened = now == DiskFault.EIO || now == DiskFault.NO_SPACE;
         pageSyncFailed = errorHappened && operation == DiskOperation.SYNC && name.startsWith("pages");
-        world.coverage.note(Total.FAULTS);
-        world.log(member.name + ": " + now + " at " + operation + " " + name);
+        run.coverage.note(Total.FAULTS);
+        run.log(memberName + ": " + now + " at " + operation + " " + name);
         return now;
     }
 }

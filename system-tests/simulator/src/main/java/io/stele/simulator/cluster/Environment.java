@@ -46,16 +46,16 @@ record Environment(long syncNs, long slowMembers, long roundTripNs, long farMemb
     }
 
     /** The time that so many syncs take on a member. */
-    long syncsNs(SimMember member, long count, SplittableRandom random) {
+    long syncsNs(int member, long count, SplittableRandom random) {
         return count > 0 && has(slowMembers, member) ? count * (syncNs - random.nextLong(syncNs / 4 + 1)) : 0;
     }
 
-    long oneWayNs(SimMember from, SimMember to) {
+    long oneWayNs(int from, int to) {
         return has(farMembers, from) || has(farMembers, to) ? roundTripNs / 2 : 0;
     }
 
-    private static boolean has(long members, SimMember member) {
-        return (members >>> member.number & 1) != 0;
+    private static boolean has(long members, int member) {
+        return (members >>> member & 1) != 0;
     }
 
     @Override

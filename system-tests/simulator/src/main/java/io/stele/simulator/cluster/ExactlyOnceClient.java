@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.ExactlyOnceOptions;
 import io.stele.simulator.workload.RequestWriter;

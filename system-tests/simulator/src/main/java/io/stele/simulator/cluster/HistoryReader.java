@@ -2,11 +2,11 @@ package io.stele.simulator.cluster;
 
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
-import io.stele.simulator.check.Messages;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.transport.ApiError;

@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
@@ -9,7 +9,9 @@ import io.stele.server.node.peer.MessageReader;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
+import io.stele.simulator.cluster.check.TrackedMember;
 import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.Identity;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
 import io.stele.transport.client.IoReader;
@@ -17,6 +19,7 @@ import io.stele.transport.codec.ProbeReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -38,7 +41,8 @@ final class InterleavedReads {
     }
 
     private final ClusterWorld world;
-    private final SimMember member;
+    private final TrackedMember member;
+    private final IntSupplier cycle;
     private final SplittableRandom random;
     private final Workload workload;
     private final DirectReader reader;
@@ -50,12 +54,14 @@ final class InterleavedReads {
     private int accessesBeforeCycle;
     private int workCount;
 
-    InterleavedReads(ClusterWorld world, SimMember member, IoReader.Factory readers) {
+    /** @param cycle runs one duty cycle of the node, and returns its work count */
+    InterleavedReads(ClusterWorld world, TrackedMember member, IntSupplier cycle, IoReader.Factory readers) {
         this.world = world;
         this.member = member;
+        this.cycle = cycle;
         random = world.prng.stream(Decision.READ, 1L + member.number, member.bootNumber());
         workload = new Workload(world.options.workload);
-        long connectionId = member.connect().connectionId();
+        long connectionId = member.host.connect().caller(Identity.ROOT.caller()).connectionId();
         reader = new DirectReader(readers, connectionId);
         prober = new DirectReader(readers, connectionId);
     }
@@ -67,7 +73,7 @@ final class InterleavedReads {
                 return workCount;
             }
             mode = Mode.READS_WITHIN_CYCLE;
-            return member.runCycle();
+            return cycle.getAsInt();
         } finally {
             mode = Mode.OFF;
         }
@@ -88,7 +94,7 @@ final class InterleavedReads {
     void onIndexAccess() {
         if (mode == Mode.CYCLE_WITHIN_READ && accessesBeforeCycle-- == 0) {
             mode = Mode.OFF;
-            workCount = member.runCycle();
+            workCount = cycle.getAsInt();
         } else if (mode == Mode.READS_WITHIN_CYCLE && raft().commitIndex() > member.applied()) {
             mode = Mode.OFF;
             if (read()) {
@@ -116,13 +122,13 @@ final class InterleavedReads {
         for (Call call : hits) {
             boolean hasLostState = member.applied() < call.memberAppliedThen;
             call.answeredAtIndex = hasLostState ? world.prefix.lastIndex() : member.applied();
-            world.timeline.fold(call.frames.get(0));
+            world.trace.fold(call.frames.get(0));
             world.answers.onAnswered(call);
         }
         hits.clear();
     }
 
-    /** The receiver may act on the message at once, so no probe may return less from now on. */
+    /** The receiver may act on the message at once, so a probe must already return its term and commit index. */
     void onRaftMessage(DirectBuffer frame, int offset, int length) {
         Message message = messages.read(member.memberId(), 0, frame, offset, length);
         ProbeReplyDecoder reply = decode(prober.ask(probe), new ProbeReplyDecoder()::wrapAndApplyHeader);

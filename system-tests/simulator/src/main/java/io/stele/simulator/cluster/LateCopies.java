@@ -3,30 +3,33 @@ package io.stele.simulator.cluster;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
+import io.stele.simulator.cluster.check.TrackedMember;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 
 /** Has one member's I/O threads copy the values of lists late, while its node goes on freeing and moving extents. */
 final class LateCopies implements Executor {
-    private final ClusterWorld world;
-    private final SimMember member;
+    private final ClusterRun run;
+    private final TrackedMember member;
+    private final MemberThreads threads;
     private final SplittableRandom random;
 
-    LateCopies(ClusterWorld world, SimMember member) {
-        this.world = world;
+    LateCopies(ClusterRun run, TrackedMember member, MemberThreads threads) {
+        this.run = run;
         this.member = member;
-        random = world.prng.stream(Decision.LENT_VALUES, member.number, 0);
+        this.threads = threads;
+        random = run.prng.stream(Decision.LENT_VALUES, member.number, 0);
     }
 
     @Override
     public void execute(Runnable copy) {
-        world.coverage.note(Sometimes.VALUES_LENT);
+        run.coverage.note(Sometimes.VALUES_LENT);
         int bootNumber = member.bootNumber();
-        long delayNs = world.isFaultPhaseOver ? 1 : Prng.logUniform(random, 1000, world.options.timeoutNs);
-        world.scheduler.once(world.time.nanoTime() + delayNs, () -> {
+        long delayNs = run.isFaultPhaseOver ? 1 : Prng.logUniform(random, 1000, run.options.timeoutNs);
+        run.scheduler.once(run.time.nanoTime() + delayNs, () -> {
             if (member.isUp() && member.bootNumber() == bootNumber) {
                 copy.run();
-                member.wake(world.time.nanoTime());
+                threads.wakeNode(run.time.nanoTime());
             }
         });
     }

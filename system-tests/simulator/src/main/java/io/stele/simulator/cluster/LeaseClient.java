@@ -4,8 +4,8 @@ import static io.stele.simulator.SimTime.SECOND_NS;
 
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.LeaseCheck;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.LeaseOptions;
 import io.stele.simulator.workload.RequestWriter;

@@ -1,9 +1,9 @@
 package io.stele.simulator.cluster;
 
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.CanonicalReply;
-import io.stele.simulator.check.Change;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Change;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import java.nio.charset.StandardCharsets;
@@ -46,8 +46,8 @@ final class Locker {
         key = ("lock/" + leaseId).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Takes the next step. With {@code isTired}, a holder releases the lock. */
-    void step(boolean isTired) {
+    /** Takes the next step. With {@code shouldRelease}, a holder releases the lock. */
+    void step(boolean shouldRelease) {
         switch (state) {
             case NEW -> {
                 entry = send(new RequestWriter().put(key, new byte[0], leaseId, 0), "wait for the lock");
@@ -60,7 +60,7 @@ final class Locker {
                 }
             }
             case HOLDING -> {
-                if (isTired) {
+                if (shouldRelease) {
                     send(new RequestWriter().delete(key, new byte[0], false), "release the lock");
                     state = State.GONE;
                 }

@@ -9,6 +9,7 @@ import io.stele.server.node.backup.BackupStatus;
 import io.stele.server.sim.SimThread;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Violation;
+import io.stele.simulator.cluster.check.TrackedMember;
 import java.io.IOException;
 import java.util.SplittableRandom;
 
@@ -22,45 +23,50 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
 
     final SimBackupDirectory directory;
 
-    private final ClusterWorld world;
-    private final SimMember member;
+    private final ClusterRun run;
+    private final BackupCheck check;
+    private final TrackedMember member;
+    private final MemberThreads threads;
     private final BackupOptions options;
     private final SplittableRandom random;
     private final int slot;
+    private MemberClock clock;
     private String bookmark;
     private String syncedBookmark;
     private long missingUntilNs;
     private long fullUntilNs;
     private long hangsUntilNs;
 
-    MemberBackup(ClusterWorld world, SimMember member) {
-        this.world = world;
+    MemberBackup(ClusterRun run, BackupCheck check, TrackedMember member, MemberThreads threads) {
+        this.run = run;
+        this.check = check;
         this.member = member;
-        options = world.options.backup;
-        random = world.prng.stream(Decision.BACKUP, member.number, 0);
-        directory = options.isShared ? world.backups.shared : new SimBackupDirectory();
-        slot = world.scheduler.add(this::step);
+        this.threads = threads;
+        options = run.options.backup;
+        random = run.prng.stream(Decision.BACKUP, member.number, 0);
+        directory = options.isShared ? check.shared : new SimBackupDirectory();
+        slot = run.scheduler.add(this::step);
     }
 
     BackupContext context() {
-        return new BackupContext(
-                options.config, directory.mountedBy(this), this, world.backups::timeMs, options.limits);
+        return new BackupContext(options.config, directory.mountedBy(this), this, check::timeMs, options.limits);
     }
 
-    void onOpened(Node node) {
-        node.backupFeed().wakers(() -> member.wake(world.time.nanoTime()), this::wake);
+    void onOpened(Node node, MemberClock newClock) {
+        clock = newClock;
+        node.backupFeed().wakers(() -> threads.wakeNode(run.time.nanoTime()), this::wake);
         hangsUntilNs = 0;
         bookmark = random.nextBoolean() ? bookmark : syncedBookmark;
         wake();
     }
 
     BackupStatus status() {
-        return member.node().backupFeed().status(member.nanoTime());
+        return member.node().backupFeed().status(clock.nanoTime());
     }
 
     @Override
     public void beforeCall(boolean needsSpace) throws IOException {
-        long nowNs = world.time.nanoTime();
+        long nowNs = run.time.nanoTime();
         if (isInjecting()
                 && (nowNs < missingUntilNs
                         || (needsSpace && nowNs < fullUntilNs)
@@ -71,7 +77,7 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
 
     @Override
     public void onPublished(SimBackupDirectory files, String file) {
-        world.backups.onPublished(files, file);
+        check.onPublished(files, file);
     }
 
     @Override
@@ -86,33 +92,33 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
     }
 
     private boolean isInjecting() {
-        return options.isFaulty && !world.isFaultPhaseOver;
+        return options.isFaulty && !run.isFaultPhaseOver;
     }
 
     private void wake() {
-        world.scheduler.sooner(slot, world.time.nanoTime() + ClusterOptions.around(random, world.options.fsyncNs));
+        run.scheduler.sooner(slot, run.time.nanoTime() + ClusterOptions.around(random, run.options.fsyncNs));
     }
 
     private void step() {
         if (!member.isUp()) {
             return;
         }
-        long nowNs = world.time.nanoTime();
+        long nowNs = run.time.nanoTime();
         long intervalNs = options.config.intervalMs() * MS_NS;
         if (isInjecting() && random.nextInt(STEPS_PER_FAULT) == 0) {
-            long untilNs = nowNs + ClusterOptions.around(random, world.options.faultDurationNs + 4 * intervalNs);
+            long untilNs = nowNs + ClusterOptions.around(random, run.options.faultDurationNs + 4 * intervalNs);
             switch (random.nextInt(3)) {
                 case 0 -> missingUntilNs = untilNs;
                 case 1 -> fullUntilNs = untilNs;
                 default -> hangsUntilNs = untilNs;
             }
         }
-        if (member.isPaused() || (isInjecting() && nowNs < hangsUntilNs)) {
-            world.scheduler.set(slot, nowNs + intervalNs);
+        if (threads.isNodeBlocked() || (isInjecting() && nowNs < hangsUntilNs)) {
+            run.scheduler.set(slot, nowNs + intervalNs);
             return;
         }
         int work = member.host.step(SimThread.BACKUP);
-        world.backups.throwIfViolated();
+        check.throwIfViolated();
         String problem = status().problem();
         if (problem != null && !problem.matches(EXPECTED)) {
             throw new Violation("backup", member + " reports: " + problem);
@@ -120,6 +126,6 @@ final class MemberBackup implements SimBackupDirectory.Observer, Bookmark.Storag
         if (work > 0) {
             wake();
         }
-        world.scheduler.sooner(slot, nowNs + MS_NS + member.node().backupAgent().dueNs(intervalNs));
+        run.scheduler.sooner(slot, nowNs + MS_NS + member.node().backupAgent().dueNs(intervalNs));
     }
 }

@@ -6,6 +6,7 @@ import io.stele.machine.StateMachine;
 import io.stele.server.node.Node;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
+import io.stele.simulator.cluster.check.TrackedMember;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -18,8 +19,9 @@ final class MemberPageCache {
 
     private record Read(long dueNs, long number, Runnable task) {}
 
-    private final ClusterWorld world;
-    private final SimMember member;
+    private final ClusterRun run;
+    private final TrackedMember member;
+    private final MemberThreads threads;
     private final SplittableRandom random;
     private final int readSlot;
     private final int evictionSlot;
@@ -36,21 +38,22 @@ final class MemberPageCache {
     private long compactRevision;
     private long authRevision;
 
-    MemberPageCache(ClusterWorld world, SimMember member) {
-        this.world = world;
+    MemberPageCache(ClusterRun run, TrackedMember member, MemberThreads threads) {
+        this.run = run;
         this.member = member;
-        random = world.prng.stream(Decision.PAGE_CACHE, member.number, 0);
+        this.threads = threads;
+        random = run.prng.stream(Decision.PAGE_CACHE, member.number, 0);
         evictionPeriodNs = (5L << random.nextInt(7)) * MS_NS;
         readsPerSlowRead = 4 << random.nextInt(7);
-        readSlot = world.scheduler.add(this::endRead);
-        evictionSlot = world.scheduler.add(this::evict);
+        readSlot = run.scheduler.add(this::endRead);
+        evictionSlot = run.scheduler.add(this::evict);
     }
 
     void onOpened(Node node) {
         reads.clear();
         parkedCount = 0;
         node.readers(this::startRead);
-        world.scheduler.set(evictionSlot, world.time.nanoTime() + random.nextLong(evictionPeriodNs));
+        run.scheduler.set(evictionSlot, run.time.nanoTime() + random.nextLong(evictionPeriodNs));
     }
 
     /** Counts what has happened to the state while reads were parked. */
@@ -58,16 +61,16 @@ final class MemberPageCache {
         StateMachine now = node.machine();
         int stillParked = Math.min(parkedCount, node.nodeAgent().parkedReadCount());
         if (parkedCount > 0 && now != machine) {
-            world.coverage.note(Sometimes.PARKED_ACROSS_SNAPSHOT);
+            run.coverage.note(Sometimes.PARKED_ACROSS_SNAPSHOT);
         }
         if (stillParked > 0 && now.compactRevision() != compactRevision) {
-            world.coverage.note(Sometimes.PARKED_ACROSS_COMPACTION);
+            run.coverage.note(Sometimes.PARKED_ACROSS_COMPACTION);
         }
         if (stillParked > 0 && now.auth().revision() != authRevision) {
-            world.coverage.note(Sometimes.PARKED_ACROSS_PERMISSION_CHANGE);
+            run.coverage.note(Sometimes.PARKED_ACROSS_PERMISSION_CHANGE);
         }
         if (node.nodeAgent().parkedReadCount() > parkedCount) {
-            world.coverage.note(Sometimes.READ_PARKED);
+            run.coverage.note(Sometimes.READ_PARKED);
         }
         parkedCount = node.nodeAgent().parkedReadCount();
         machine = now;
@@ -77,54 +80,54 @@ final class MemberPageCache {
 
     /** The disk's delay has ended early. */
     void resume() {
-        world.scheduler.sooner(readSlot, world.time.nanoTime());
+        run.scheduler.sooner(readSlot, run.time.nanoTime());
     }
 
     private void evict() {
-        if (!member.isUp() || world.isFaultPhaseOver) {
+        if (!member.isUp() || run.isFaultPhaseOver) {
             return;
         }
         member.disk.evict(random.nextLong(), random.nextBoolean() ? 1 : random.nextDouble());
         if (random.nextInt(EVICTIONS_PER_FAILURE) == 0) {
             member.disk.failLoads(1 + random.nextInt(4));
-            world.coverage.note(Sometimes.READER_FAILED);
+            run.coverage.note(Sometimes.READER_FAILED);
         }
-        world.scheduler.set(evictionSlot, world.time.nanoTime() + ClusterOptions.around(random, evictionPeriodNs));
+        run.scheduler.set(evictionSlot, run.time.nanoTime() + ClusterOptions.around(random, evictionPeriodNs));
     }
 
     private void startRead(Runnable task) {
-        boolean isSlow = !world.isFaultPhaseOver && random.nextInt(readsPerSlowRead) == 0;
-        long delayNs = 1 + random.nextLong(isSlow ? world.options.electionMs * MS_NS : READ_NS);
-        long dueNs = world.time.nanoTime() + delayNs;
+        boolean isSlow = !run.isFaultPhaseOver && random.nextInt(readsPerSlowRead) == 0;
+        long delayNs = 1 + random.nextLong(isSlow ? run.options.electionMs * MS_NS : READ_NS);
+        long dueNs = run.time.nanoTime() + delayNs;
         reads.add(new Read(dueNs, readCount++, task));
-        world.scheduler.sooner(readSlot, dueNs);
+        run.scheduler.sooner(readSlot, dueNs);
     }
 
     private void endRead() {
-        long nowNs = world.time.nanoTime();
+        long nowNs = run.time.nanoTime();
         if (!member.isUp() || reads.isEmpty()) {
             return;
         }
         if (isHeldForSnapshot()) {
-            world.scheduler.set(readSlot, nowNs + HOLD_NS);
+            run.scheduler.set(readSlot, nowNs + HOLD_NS);
             return;
         }
         while (!reads.isEmpty() && reads.peek().dueNs <= nowNs) {
-            long endNs = member.delay.endOfCallNs(DiskDelay.Calls.READS, nowNs); // a slow disk serves one at a time
+            long endNs = threads.delay.endOfCallNs(DiskDelay.Calls.READS, nowNs); // a slow disk serves one at a time
             if (endNs > nowNs) {
-                world.scheduler.set(readSlot, endNs);
+                run.scheduler.set(readSlot, endNs);
                 return;
             }
             reads.poll().task.run();
-            member.wake(nowNs);
+            threads.wakeNode(nowNs);
         }
         if (!reads.isEmpty()) {
-            world.scheduler.set(readSlot, reads.peek().dueNs);
+            run.scheduler.set(readSlot, reads.peek().dueNs);
         }
     }
 
     /** Reads stay parked while the member lacks committed entries, so that a snapshot may find them there. */
     private boolean isHeldForSnapshot() {
-        return parkedCount > 0 && !world.isFaultPhaseOver && member.node().log().lastIndex() < world.prefix.lastIndex();
+        return parkedCount > 0 && !run.isFaultPhaseOver && member.node().log().lastIndex() < run.prefix.lastIndex();
     }
 }

@@ -4,6 +4,7 @@ import io.stele.simulator.Rot;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.DiskCheck;
+import io.stele.simulator.cluster.check.TrackedMember;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
@@ -19,8 +20,8 @@ import java.util.function.Function;
  * acknowledged entries without noticing.
  */
 final class MemberRot {
-    private final ClusterWorld world;
-    private final SimMember member;
+    private final ClusterRun run;
+    private final TrackedMember member;
     private String damage;
 
     /** Whether the member has started since the corruption. */
@@ -33,8 +34,8 @@ final class MemberRot {
     private long lostTerm;
     private boolean isOnUndetectedImage;
 
-    MemberRot(ClusterWorld world, SimMember member) {
-        this.world = world;
+    MemberRot(ClusterRun run, TrackedMember member) {
+        this.run = run;
         this.member = member;
     }
 
@@ -49,25 +50,25 @@ final class MemberRot {
         damage = damage(disk, random, mayDamageLog);
         wasOpened = false;
         isReplaced = false;
-        world.log(member + ": rot, " + damage);
+        run.log(member + ": rot, " + damage);
         if (damage.contains("wal.headers")) {
-            world.coverage.note(Sometimes.ROT_IN_WAL_HEADERS);
+            run.coverage.note(Sometimes.ROT_IN_WAL_HEADERS);
         }
         if (damage.contains(".log unreadable")) {
-            world.coverage.note(Sometimes.UNREADABLE_WAL_SECTOR);
+            run.coverage.note(Sometimes.UNREADABLE_WAL_SECTOR);
         }
-        world.ports.afterRot(disk);
+        run.ports.afterRot(disk);
         if (isClean()) {
-            world.coverage.note(Sometimes.ROT_WITHOUT_EFFECT_IN_CLUSTER);
+            run.coverage.note(Sometimes.ROT_WITHOUT_EFFECT_IN_CLUSTER);
         } else {
-            world.coverage.note(Sometimes.ROT_IN_CLUSTER);
+            run.coverage.note(Sometimes.ROT_IN_CLUSTER);
         }
     }
 
     /** Empties the disk of a stopped member. */
     void loseAll() {
         replace(new SimDisk(), "all files are lost");
-        world.coverage.note(Sometimes.DISK_LOST);
+        run.coverage.note(Sometimes.DISK_LOST);
     }
 
     /** Returns the disk of a stopped member to an image that it must detect. */
@@ -84,7 +85,7 @@ final class MemberRot {
         damage = what;
         isReplaced = true;
         wasOpened = false;
-        world.log(member + ": " + damage);
+        run.log(member + ": " + damage);
     }
 
     boolean isOnUndetectedImage() {
@@ -94,7 +95,7 @@ final class MemberRot {
     /** An image is taken without a vote floor, so a floor shows that the running member has detected it. */
     void noteDetection() {
         if (isOnUndetectedImage && member.node().superblock().voteFloorTerm() != 0) {
-            world.log(member + ": has detected the old image");
+            run.log(member + ": has detected the old image");
             isOnUndetectedImage = false;
         }
     }
@@ -106,18 +107,18 @@ final class MemberRot {
         }
     }
 
-    /** The other member's incarnation in this member's superblock; 0 for none. */
-    long incarnationOf(SimMember other) {
-        return remembered(member, superblock -> superblock.peerIncarnation(other.memberId()));
+    /** A peer's incarnation in this member's superblock; 0 for none. */
+    long incarnationOf(long peerId) {
+        return remembered(member, superblock -> superblock.peerIncarnation(peerId));
     }
 
     /** The boot ID of that incarnation. */
-    long bootIdOf(SimMember other) {
-        return remembered(member, superblock -> superblock.peerBootId(other.memberId()));
+    long bootIdOf(long peerId) {
+        return remembered(member, superblock -> superblock.peerBootId(peerId));
     }
 
     /** Reads a value from the durable superblock; 0 if there is none. */
-    private static long remembered(SimMember member, Function<Superblock, Long> what) {
+    private static long remembered(TrackedMember member, Function<Superblock, Long> what) {
         return member.disk.names().contains(Superblock.NAME) ? member.host.readDurable(what) : 0;
     }
 
@@ -137,10 +138,10 @@ final class MemberRot {
     }
 
     /** Checks, while the member is stopped, whether the damage has been repaired. */
-    void look() {
+    void checkRepair() {
         if (isDamaged() && wasOpened && !isOnUndetectedImage && isClean()) {
-            world.log(member + ": the corruption is repaired");
-            world.coverage.note(isReplaced ? Sometimes.LOST_DISK_REPAIRED : Sometimes.ROT_REPAIRED);
+            run.log(member + ": the corruption is repaired");
+            run.coverage.note(isReplaced ? Sometimes.LOST_DISK_REPAIRED : Sometimes.ROT_REPAIRED);
             damage = null;
             member.log.onRepaired();
         }
@@ -177,7 +178,7 @@ final class MemberRot {
     /** After recovery, a vote floor must cover any acknowledged entry that is missing. */
     void onOpened() {
         if (isDamaged() && isReplaced && wasOpened) {
-            world.coverage.note(Sometimes.RESTARTED_BEFORE_LOST_DISK_WAS_REPAIRED);
+            run.coverage.note(Sometimes.RESTARTED_BEFORE_LOST_DISK_WAS_REPAIRED);
         }
         wasOpened = true;
         long kept = member.log.keptOf(member.node().log());
@@ -188,10 +189,10 @@ final class MemberRot {
                             + kept + " to rot (" + damage + "), and has not noticed");
         }
         if (isOnUndetectedImage && kept < member.log.acknowledgedTo()) {
-            world.coverage.note(Sometimes.IMAGE_LACKED_ACKNOWLEDGED_ENTRIES);
+            run.coverage.note(Sometimes.IMAGE_LACKED_ACKNOWLEDGED_ENTRIES);
         }
         if (isDamaged() && kept < member.log.durableTo()) {
-            world.coverage.note(Sometimes.ROT_COST_ENTRIES);
+            run.coverage.note(Sometimes.ROT_COST_ENTRIES);
         }
         if (isDamaged()) {
             member.log.onLost(member.node().log());

@@ -28,15 +28,15 @@ final class Nemesis {
 
     private final ClusterWorld world;
     private final SplittableRandom random;
-    private final int place;
+    private final int slot;
     private boolean isOver;
 
     Nemesis(ClusterWorld world) {
         this.world = world;
         random = world.prng.stream(Decision.FAULT, 10, 0);
-        place = world.scheduler.add(this::turn);
+        slot = world.scheduler.add(this::turn);
         world.scheduler.set(
-                place,
+                slot,
                 world.time.nanoTime() + world.options.agingNs() + ClusterOptions.around(random, world.options.calmNs));
         world.onEnded = this::onEnded;
     }
@@ -45,8 +45,8 @@ final class Nemesis {
     void end() {
         world.situations.onFaultsEnding();
         isOver = true;
-        world.isFaultPhaseOver = true;
-        world.scheduler.set(place, Scheduler.NEVER);
+        world.run.isFaultPhaseOver = true;
+        world.scheduler.set(slot, Scheduler.NEVER);
         world.onEnded = member -> {};
         world.networkFaults.clear();
         world.network.deliverAll(); // duplicates of a dead leader's heartbeats would delay the election
@@ -73,7 +73,7 @@ final class Nemesis {
     }
 
     private void turn() {
-        world.scheduler.set(place, world.time.nanoTime() + ClusterOptions.around(random, world.options.calmNs));
+        world.scheduler.set(slot, world.time.nanoTime() + ClusterOptions.around(random, world.options.calmNs));
         List<SimMember> up = world.up();
         if (up.isEmpty()) {
             return;
@@ -82,7 +82,7 @@ final class Nemesis {
         SimMember any = up.get(random.nextInt(up.size()));
         SimMember leader = world.leader();
         SimMember leaderOrAny = leader == null ? any : leader;
-        world.timeline.fold(fault.name());
+        world.trace.fold(fault.name());
         if (fault != ClusterFault.CALM) {
             world.coverage.note(Total.FAULTS);
         }
@@ -124,7 +124,7 @@ final class Nemesis {
             default -> {
                 world.log(member + ": disk stalls");
                 world.coverage.note(Sometimes.DISK_STALLED);
-                member.delay.begin(EnumSet.allOf(Calls.class), DiskDelay.HANG_NS, untilNs());
+                member.threads.delay.begin(EnumSet.allOf(Calls.class), DiskDelay.HANG_NS, untilNs());
             }
         }
     }
@@ -133,8 +133,8 @@ final class Nemesis {
         List<Calls> kinds = List.of(Calls.values());
         Set<Calls> calls = EnumSet.of(kinds.get(random.nextInt(kinds.size())), kinds.get(random.nextInt(kinds.size())));
         long callNs = random.nextBoolean() ? DiskDelay.HANG_NS : Prng.logUniform(random, 10 * MS_NS, 2 * SECOND_NS);
-        member.delay.begin(calls, callNs, world.time.nanoTime() + random.nextLong(SLOW_DISK_NS_MAX));
-        world.log(member + ": " + member.delay);
+        member.threads.delay.begin(calls, callNs, world.time.nanoTime() + random.nextLong(SLOW_DISK_NS_MAX));
+        world.log(member + ": " + member.threads.delay);
     }
 
     /** Whether enough members would stay intact to repair this one. */
@@ -166,7 +166,7 @@ final class Nemesis {
      */
     private void loseDisk(SimMember member) {
         for (SimMember each : world.members) {
-            if (each != member && !each.rot.isDamaged() && each.rot.incarnationOf(member) == 0) {
+            if (each != member && !each.rot.isDamaged() && each.rot.incarnationOf(member.memberId()) == 0) {
                 return;
             }
         }
@@ -179,7 +179,7 @@ final class Nemesis {
 
     private void restoreImage(SimMember member) {
         if (mayReplaceDisk(member)) {
-            member.images.anyDetectable().ifPresent(image -> {
+            world.imagesOf(member).anyDetectable().ifPresent(image -> {
                 crash(member);
                 world.coverage.note(image.reason());
                 member.rot.restore(image.disk());

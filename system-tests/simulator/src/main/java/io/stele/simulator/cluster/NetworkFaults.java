@@ -111,7 +111,8 @@ final class NetworkFaults implements SimPeerFaults {
         }
         long delayNs = isFair ? Math.min(options.delayNs, MS_NS) : delayNs(random, isLater);
         SimMember sender = world.memberById(from);
-        delayNs += sender.blockedNs() + world.environment.oneWayNs(sender, world.memberById(to));
+        delayNs +=
+                sender.threads.blockedNs() + world.run.environment.oneWayNs(sender.number, world.memberById(to).number);
         long nowNs = world.time.nanoTime();
         if (clogUntilNs[link] > nowNs) {
             delayNs += clogUntilNs[link] - nowNs;

@@ -4,6 +4,7 @@ import io.stele.consensus.Message;
 import io.stele.server.node.peer.MessageReader;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.cluster.check.DurabilityCheck;
+import io.stele.simulator.cluster.check.TrackedMember;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
@@ -12,16 +13,27 @@ import org.agrona.DirectBuffer;
 
 /** Passes each frame that a member sends to the checks, just before it leaves. */
 final class ObservedPeers extends ForwardingPeerLink {
+    interface RaftListener {
+        void onRaftMessage(DirectBuffer frame, int offset, int length);
+    }
+
+    private final RaftListener listener;
     private final DurabilityCheck durabilityCheck;
-    private final SimMember member;
+    private final TrackedMember member;
     private final ClusterWorld world;
     private final MessageReader reader = new MessageReader();
 
-    ObservedPeers(PeerLink link, DurabilityCheck durabilityCheck, SimMember member, ClusterWorld world) {
+    ObservedPeers(
+            PeerLink link,
+            DurabilityCheck durabilityCheck,
+            TrackedMember member,
+            ClusterWorld world,
+            RaftListener listener) {
         super(link);
         this.durabilityCheck = durabilityCheck;
         this.member = member;
         this.world = world;
+        this.listener = listener;
     }
 
     @Override
@@ -37,7 +49,7 @@ final class ObservedPeers extends ForwardingPeerLink {
     public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         boolean isRaft = MessageReader.isRaft(reader.templateId(buffer, offset, length));
         if (isRaft) {
-            member.onRaftMessage(buffer, offset, length);
+            listener.onRaftMessage(buffer, offset, length);
         }
         if (isRaft && streamKind == StreamKind.URGENT) {
             Message message = reader.read(0, memberId, buffer, offset, length);

@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 
 /**
  * Takes images of one member's disk, and knows which of them Stele promises to detect: the member has since served for
- * over a minute, or after a later start, and its peers remember that. The image's own incarnation plays no part here,
- * so a wrong rule for those numbers cannot excuse itself.
+ * over a minute, or after a later start, and its peers remember that. This class ignores the incarnation in the image,
+ * so that it does not repeat a mistake in the node's rule for incarnations.
  */
 final class OldImages {
     /** Over a minute, also on the slowest clock. */
@@ -50,7 +50,7 @@ final class OldImages {
         }
     }
 
-    /** Any peer may be the first that the member meets, so each must still remember. */
+    /** The member may contact any peer first, so every peer must still have the later incarnation. */
     Optional<Image> anyDetectable() {
         return old.isEmpty()
                 ? Optional.empty()
@@ -60,7 +60,7 @@ final class OldImages {
 
     private void schedule() {
         world.scheduler.once(world.time.nanoTime() + POLL_NS, () -> {
-            if (!world.isFaultPhaseOver) {
+            if (!world.run.isFaultPhaseOver) {
                 poll();
                 schedule();
             }
@@ -105,10 +105,12 @@ final class OldImages {
     }
 
     private boolean isStartAcknowledged() {
-        return world.members.stream().allMatch(peer -> peer == member || peer.rot.bootIdOf(member) == member.bootId());
+        return world.members.stream()
+                .allMatch(peer -> peer == member || peer.rot.bootIdOf(member.memberId()) == member.bootId());
     }
 
     private boolean isRemembered(long incarnation) {
-        return world.members.stream().allMatch(peer -> peer == member || peer.rot.incarnationOf(member) >= incarnation);
+        return world.members.stream()
+                .allMatch(peer -> peer == member || peer.rot.incarnationOf(member.memberId()) >= incarnation);
     }
 }

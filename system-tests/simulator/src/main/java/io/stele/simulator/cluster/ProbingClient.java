@@ -1,13 +1,13 @@
 package io.stele.simulator.cluster;
 
 import static io.stele.simulator.SimTime.MS_NS;
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Workload;
@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client that confirms its own reads with {@link ReadQuorum}, as the Java client does. Unlike that one, it reads at
- * any member, however unfit, and accepts a result that is older than one it has seen. So only the rule protects it.
+ * any member, however unfit, and accepts a result that is older than one it has seen. So it tests the rule alone.
  * Each probe arrives after its own delay. The client also writes the keys that it reads.
  */
 final class ProbingClient {
@@ -55,7 +55,7 @@ final class ProbingClient {
     }
 
     private void turn() {
-        if (world.isFaultPhaseOver) {
+        if (world.run.isFaultPhaseOver) {
             return;
         }
         schedule();
@@ -95,7 +95,7 @@ final class ProbingClient {
             call.identity = AuthUser.anyIdentity(world, random);
             call.invokedNs = world.time.nanoTime();
             world.answers.onInvoked(call, reader.applied());
-            if (world.timeline.isRead()) {
+            if (world.trace.isRead()) {
                 world.log("the probing client sends " + reader + " " + call);
             }
         }
@@ -115,7 +115,7 @@ final class ProbingClient {
 
         private void onProbeAnswered(SimMember member, byte[] frame) {
             ProbeReplyDecoder reply = decode(frame, new ProbeReplyDecoder()::wrapAndApplyHeader);
-            if (world.timeline.isRead()) {
+            if (world.trace.isRead()) {
                 world.log(member + " answers the probe for #" + call.correlationId + ": " + reply);
             }
             UnsafeBuffer voters = new UnsafeBuffer(new byte[0]);
@@ -180,7 +180,7 @@ final class ProbingClient {
 
         @Override
         public void onFrame(byte[] frame) {
-            world.timeline.fold(frame);
+            world.trace.fold(frame);
             long correlationId = CanonicalReply.correlationId(frame);
             Pending request = pending.get(correlationId);
             if (request == null) {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Checks that a cluster serves while its {@link Environment} lasts: at first, after the leader has crashed, after it
- * has returned, and after all members have restarted. Each time, every running voter must complete a write and a
- * linearizable read within 2 s, ten election timeouts and {@link #STEPS} times the sum of sync and round trip.
+ * Checks that a cluster serves while its {@link Environment} lasts: before any restart, after the leader has crashed,
+ * after it has returned, and after all members have restarted. Each time, every running voter must complete a write and
+ * a linearizable read within 2 s, ten election timeouts and {@link #STEPS} times the sum of sync and round trip.
  *
  * <p>It also makes the leader and a largest minority {@linkplain Unfitness unfit}. The other voters must serve then,
  * and again after their own restart, which gives the unfit members a chance to be elected.
@@ -51,8 +51,8 @@ final class ProgressCheck {
                 .filter(member -> membership.isVoter(member.memberId()))
                 .toList();
         world.log("progress is checked with " + environment);
-        world.environment = environment;
-        serve("at first", voters);
+        world.run.environment = environment;
+        serve("before any restart", voters);
         if (voters.size() >= 3) {
             world.runUntil("a leader", withinNs, () -> world.leader() != null);
             SimMember leader = world.leader();
@@ -99,9 +99,9 @@ final class ProgressCheck {
 
     private void serve(String when, List<SimMember> voters, Runnable keepFaults) {
         long deadlineNs = world.time.nanoTime() + withinNs;
-        List<Prober> probers =
-                voters.stream().filter(SimMember::isUp).map(Prober::new).toList();
-        while (!probers.stream().allMatch(Prober::isServed)) {
+        List<VoterClient> clients =
+                voters.stream().filter(SimMember::isUp).map(VoterClient::new).toList();
+        while (!clients.stream().allMatch(VoterClient::isServed)) {
             if (world.time.nanoTime() > deadlineNs) {
                 throw new Violation(
                         "progress",
@@ -109,27 +109,27 @@ final class ProgressCheck {
                                 + world.describe());
             }
             keepFaults.run();
-            probers.forEach(Prober::advance);
+            clients.forEach(VoterClient::advance);
             world.runTo(world.time.nanoTime() + world.options.heartbeatMs * MS_NS);
         }
-        probers.forEach(prober -> prober.client.cut());
+        clients.forEach(voter -> voter.client.cut());
     }
 
     /** Repeats a write through one member until it succeeds, and then a read. */
-    private final class Prober {
+    private final class VoterClient {
         private final ClusterClient client;
         private Call write;
         private Call read;
 
-        Prober(SimMember member) {
+        VoterClient(SimMember member) {
             client = ClusterClient.passive(world, 200 + member.number);
             client.connect(member);
         }
 
         void advance() {
-            write = repeat(write, () -> client.send(new RequestWriter().put(KEY, new byte[10], 0, 0), "probe put"));
+            write = repeat(write, () -> client.send(new RequestWriter().put(KEY, new byte[10], 0, 0), "progress put"));
             if (hasSucceeded(write)) {
-                read = repeat(read, () -> client.send(new RequestWriter().get(KEY), "probe get"));
+                read = repeat(read, () -> client.send(new RequestWriter().get(KEY), "progress get"));
             }
         }
 

@@ -29,7 +29,7 @@ final class Recovery {
     /** Generous: without repairs, an election takes less than two election timeouts. */
     private static final int ELECTIONS_UNTIL_LED = 10;
 
-    /** The longest pace of an election, in election timeouts. */
+    /** A member counts a sync and a round trip as at most this many election timeouts. */
     private static final long PACE_TIMEOUTS_MAX = 32;
 
     private static final long LED_NS = 2 * SECOND_NS;
@@ -50,7 +50,7 @@ final class Recovery {
 
     void run() {
         List<SimMember> core = core();
-        world.log("only " + core + " are left, in peace");
+        world.log("the faults have ended, and only " + core + " run");
         for (SimMember member : world.members) {
             if (!core.contains(member) && member.isUp()) {
                 member.kill();
@@ -66,7 +66,7 @@ final class Recovery {
         List<SimMember> all = new ArrayList<>(world.members);
         all.removeIf(member -> member.isGone);
         if (all.size() > core.size()) {
-            world.log("all come back");
+            world.log("all members return");
             world.coverage.note(Sometimes.MINORITY_REJOINED);
             all.forEach(SimMember::boot);
             serve(all);
@@ -77,7 +77,7 @@ final class Recovery {
                 DiskCheck.running(member.node());
             }
             member.close();
-            member.rot.look();
+            member.rot.checkRepair();
             if (!member.rot.isDamaged()) {
                 DiskCheck.beforeStart(member.disk);
             }
@@ -153,12 +153,14 @@ final class Recovery {
     }
 
     /**
-     * A member that voted during the faults still waits at the pace that it measured then: for two paces, doubled twice
-     * at most.
+     * A member that voted during the faults scales its next election timeout by the sync and round trip that it
+     * measured then. It waits for at most eight times their sum.
      */
     private long pendingElectionNs() {
-        long saveNs =
-                world.members.stream().mapToLong(SimMember::voteSaveNs).max().orElse(0);
+        long saveNs = world.members.stream()
+                .mapToLong(member -> member.diskAgents.voteSaveNs())
+                .max()
+                .orElse(0);
         long paceNs = saveNs + world.options.environment.roundTripNs();
         return 8 * Math.min(paceNs, PACE_TIMEOUTS_MAX * world.options.electionMs * MS_NS);
     }
@@ -198,7 +200,7 @@ final class Recovery {
         askers.forEach(ClusterClient::cut);
         world.writers.forEach(ExactlyOnceClient::settle);
         world.runUntil(
-                "what became of numbered writes",
+                "the outcomes of exactly-once writes",
                 withinNs,
                 () -> world.writers.stream().allMatch(ExactlyOnceClient::isSettled));
         world.runUntil("agreement", withinNs, () -> isCalm(members));

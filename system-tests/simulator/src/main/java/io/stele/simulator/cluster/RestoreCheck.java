@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster;
 
 import static io.stele.simulator.SimTime.MS_NS;
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.backup.restore.Progress;
@@ -19,7 +19,7 @@ import io.stele.server.sim.Wiring;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Identity;
 import io.stele.simulator.workload.RequestWriter;

@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.simulator.Build;
 import io.stele.simulator.Decision;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -36,7 +37,7 @@ final class Rollout {
         if (world.options.kind == ClusterKind.LEVEL_ONE) {
             return old;
         }
-        if (world.options.rolloutNs == 0 || world.isFaultPhaseOver) {
+        if (world.options.rolloutNs == 0 || world.run.isFaultPhaseOver) {
             return Build.NEW;
         }
         return installed.computeIfAbsent(member.number, number -> random.nextInt(3) == 0 ? Build.NEW : old);
@@ -65,7 +66,7 @@ final class Rollout {
     }
 
     private void turn() {
-        if (world.isFaultPhaseOver) {
+        if (world.run.isFaultPhaseOver) {
             return;
         }
         schedule();

@@ -2,8 +2,8 @@ package io.stele.simulator.cluster;
 
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.SingleWriterKey;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.ExactlyOnceWrite;
 import io.stele.simulator.workload.RequestWriter;

@@ -6,12 +6,12 @@ import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
 import io.stele.index.KeyIndex;
 import io.stele.index.sim.HeapKeyIndex;
-import io.stele.machine.StateMachine;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.sim.SimHost;
 import io.stele.server.sim.SimThread;
 import io.stele.server.sim.Wiring;
+import io.stele.simulator.Build;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;
@@ -20,9 +20,8 @@ import io.stele.simulator.Ports;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.DiskCheck;
-import io.stele.simulator.cluster.DiskDelay.Calls;
 import io.stele.simulator.cluster.check.DurabilityCheck;
-import io.stele.simulator.cluster.check.LogTracker;
+import io.stele.simulator.cluster.check.TrackedMember;
 import io.stele.simulator.workload.Identity;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
@@ -33,77 +32,46 @@ import io.stele.transport.client.ClientLink;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.peer.PeerLink;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Schedules the threads of one {@link SimHost} from the seed, and reports what they do to the checks. */
-public final class SimMember {
-    private static final long PAGES_PERIOD_NS = 20 * MS_NS;
-    private static final long WRITER_PERIOD_NS = 500 * MS_NS;
-    private static final int SUPERBLOCK_SYNCS = 2;
-
-    public final int number;
-    public final String name;
-    public final SimHost host;
-    public final SimDisk disk;
-    public final LogTracker log = new LogTracker();
+/** Starts and ends the processes of one {@link SimHost}, runs their node thread, and reports both to the checks. */
+final class SimMember {
+    final int number;
+    final String name;
+    final SimHost host;
+    final SimDisk disk;
+    final TrackedMember tracked;
+    final MemberThreads threads;
+    final DiskAgents diskAgents;
     final MemberRot rot;
-    final OldImages images;
-    final DiskDelay delay = new DiskDelay();
+    final NodeSettings settings;
+    final List<ConnectedClient> connectedClients = new ArrayList<>();
 
     /** Null if the members do not back up. */
     final MemberBackup backup;
 
-    final List<ConnectedClient> connectedClients = new ArrayList<>();
-    final NodeSettings settings;
+    /** Whether it will not start again. */
+    boolean isGone;
+
     private final ClusterWorld world;
-    private final int nodeSlot;
-    private final int syncSlot;
-    private final int checkpointSlot;
-    private final int writerSlot;
-    private final int spaceSlot;
     private final SplittableRandom random;
+
     /** Null if all pages stay cached. */
     private MemberPageCache pageCache;
 
-    /** Null while no process runs, and in the seeds without them. */
-    private InterleavedReads interleaved;
-
-    DiskFaultInjector diskFaults;
-    private Build build;
-    private MemberClock clock;
-    private int bootNumber;
     private int startsToFail;
-    private long idleNs;
-    private long pausedUntilNs;
-    private long appendedPosition;
-    private long applied;
-    private long voteSaveBeganNs = -1;
-    private long voteSaveNs;
-    private StateMachine machineSeen;
-    private int installCount;
-    private long lastTurnNs;
-    private long sleptNs;
 
+    // The parts of the current process.
+    DiskFaultInjector diskFaults;
+    private MemberClock clock;
+    private PauseMeter pauses;
     private boolean isClosing;
 
-    /** Until when each thread, by its slot, waits for syncs of the {@link Environment}. */
-    private final Map<Integer, Long> syncingUntilNs = new HashMap<>();
-
-    /** The disk's syncs that have been charged to a thread, and what those of the current duty cycle took. */
-    private long chargedSyncs;
-
-    private long blockedNs;
-
-    /** The syncs that each thread has waited for ahead of its next step. */
-    private final Map<Integer, Integer> begunSyncs = new HashMap<>();
-
-    /** Whether it will not start again. */
-    boolean isGone;
+    /** Null while no process runs, and without {@link Feature#PROBED_READS}. */
+    private InterleavedReads interleaved;
 
     SimMember(ClusterWorld world, int number, SimHost host) {
         this.world = world;
@@ -111,129 +79,68 @@ public final class SimMember {
         this.host = host;
         name = host.name();
         disk = host.disk();
-        rot = new MemberRot(world, this);
-        images = new OldImages(world, this);
+        tracked = new TrackedMember(number, host);
+        rot = new MemberRot(world.run, tracked);
         settings = world.options.settings(number);
         random = world.prng.stream(Decision.SCHEDULE, number, 0);
-        nodeSlot = world.scheduler.add(() -> turn(this::stepNodeAgent));
-        syncSlot = world.scheduler.add(() -> turn(this::stepSyncAgent));
-        checkpointSlot = world.scheduler.add(() -> turn(this::stepCheckpointAgent));
-        writerSlot = world.scheduler.add(() -> turn(this::stepWriterAgent));
-        spaceSlot = world.scheduler.add(() -> turn(this::stepSpaceAgent));
-        backup = world.options.backup == null ? null : new MemberBackup(world, this);
-        pageCache = world.options.has(Feature.COLD_PAGE_CACHE) ? new MemberPageCache(world, this) : null;
+        threads = new MemberThreads(world.run, tracked, random);
+        diskAgents = new DiskAgents(world.run, tracked, threads, random);
+        threads.add(SimThread.NODE, () -> turn(this::stepNode));
+        threads.add(SimThread.SYNC, () -> turn(diskAgents::stepSync));
+        threads.add(SimThread.CHECKPOINT, () -> turn(diskAgents::stepCheckpoint));
+        threads.add(SimThread.WRITER, () -> turn(diskAgents::stepWriter));
+        threads.add(SimThread.SPACE, () -> turn(diskAgents::stepSpace));
+        backup = world.options.backup == null ? null : new MemberBackup(world.run, world.backups, tracked, threads);
+        if (world.options.has(Feature.COLD_PAGE_CACHE)) {
+            useReaderThreads();
+        }
     }
 
-    public Node node() {
+    Node node() {
         return host.node();
     }
 
-    /** The build that its process runs, or ran last. */
-    public Build build() {
-        return build;
+    long memberId() {
+        return host.memberId();
     }
 
-    public int bootNumber() {
-        return bootNumber;
+    Build build() {
+        return tracked.build();
+    }
+
+    int bootNumber() {
+        return tracked.bootNumber();
+    }
+
+    long applied() {
+        return tracked.applied();
     }
 
     /** The seed of its current process, by which its peers know that process. */
     long bootId() {
-        return Prng.hash(world.prng.seed(), Decision.BOOT, number, bootNumber) >>> 1 | 1;
-    }
-
-    public long memberId() {
-        return host.memberId();
-    }
-
-    /** The applied index after its last duty cycle. */
-    public long applied() {
-        return applied;
-    }
-
-    /** Snapshots installed by all its processes. */
-    int installCount() {
-        return installCount;
-    }
-
-    /** The time on its own clock. */
-    long nanoTime() {
-        return clock.nanoTime();
+        return Prng.hash(world.prng.seed(), Decision.BOOT, number, bootNumber()) >>> 1 | 1;
     }
 
     boolean isUp() {
-        return node() != null;
+        return tracked.isUp();
     }
 
     boolean isLeader() {
         return isUp() && node().raft().role() == Role.LEADER;
     }
 
-    /** Starts its process, if the disk lets it. */
-    void boot() {
-        if (isUp() || isGone) {
-            return;
-        }
-        bootNumber++;
-        build = world.rollout.installedOn(this);
-        diskFaults = new DiskFaultInjector(world, this);
-        turn(() -> {
-            rot.look();
-            if (!rot.isDamaged()) {
-                DiskCheck.beforeStart(disk);
-            }
-            SimDisk before = disk.copy();
-            try {
-                open();
-            } catch (UnsupportedVersionException e) {
-                world.levels.onRefusedStart(this, before, e);
-                stopAsTooOld(e);
-            }
-        });
+    boolean isPaused() {
+        return threads.isNodeBlocked();
     }
 
-    private void open() {
-        long nowNs = world.time.nanoTime();
-        long currentBootNumber = bootNumber;
-        long driftMax = world.options.driftPpmMax;
-        SplittableRandom clocks = world.prng.stream(Decision.CLOCK, number, currentBootNumber);
-        long driftPpm = driftMax == 0 ? 0 : clocks.nextLong(2 * driftMax + 1) - driftMax;
-        clock = new MemberClock(world.time, 1 + clocks.nextLong(1L << 40), driftPpm);
-        idleNs = world.options.heartbeatMs * MS_NS / 5;
-        delay.end();
-        pausedUntilNs = 0;
-        lastTurnNs = nowNs;
-        sleptNs = 0;
-        world.log(name + ": boot " + bootNumber + " begins");
-        failStarts();
-        disk.plan(diskFaults);
-        chargedSyncs = disk.syncCount();
-        world.onOpening(this);
-        host.limitClients(settings.clientInFlightMax, settings.clientQueueBytes);
-        Observers observers = new Observers();
-        host.start(context(), observers);
-        if (world.options.has(Feature.PROBED_READS) && world.hasOneHistory()) {
-            interleaved = new InterleavedReads(world, this, observers.observed.readers());
-        }
-        host.copyLentValuesOn(new LateCopies(world, this));
-        appendedPosition = -1;
-        applied = node().machine().appliedIndex();
-        machineSeen = node().machine();
-        world.onOpened(this);
-        if (backup != null) {
-            backup.onOpened(node());
-        }
-        if (pageCache != null) {
-            pageCache.onOpened(node());
-        }
-        world.scheduler.set(nodeSlot, nowNs + random.nextLong(idleNs));
-        world.scheduler.set(syncSlot, nowNs + world.options.fsyncNs);
-        world.scheduler.set(checkpointSlot, nowNs + random.nextLong(PAGES_PERIOD_NS));
-        world.scheduler.set(writerSlot, nowNs + WRITER_PERIOD_NS);
-        world.scheduler.set(spaceSlot, nowNs);
-        begunSyncs.clear();
-        // No thread runs until the syncs of the recovery have returned.
-        List.of(nodeSlot, syncSlot, checkpointSlot, writerSlot, spaceSlot).forEach(slot -> block(slot, blockedNs()));
+    /** The total time for which this process has been paused. */
+    long sleptNs() {
+        return pauses.pausedNs(world.time.nanoTime());
+    }
+
+    /** Lets uncached data be read outside the node's thread. Call it before a boot. */
+    void useReaderThreads() {
+        pageCache = pageCache == null ? new MemberPageCache(world.run, tracked, threads) : pageCache;
     }
 
     /** Its next boot begins with so many starts that end before they meet a peer. */
@@ -241,31 +148,80 @@ public final class SimMember {
         startsToFail = count;
     }
 
+    /** Starts its process, if the disk lets it. */
+    void boot() {
+        if (isUp() || isGone) {
+            return;
+        }
+        tracked.onStarting(world.rollout.installedOn(this));
+        diskFaults = new DiskFaultInjector(world.run, name);
+        turn(() -> {
+            rot.checkRepair();
+            if (!rot.isDamaged()) {
+                DiskCheck.beforeStart(disk);
+            }
+            SimDisk before = disk.copy();
+            try {
+                open();
+            } catch (UnsupportedVersionException e) {
+                world.levels.onRefusedStart(tracked, before, e);
+                stopAsTooOld(e);
+            }
+        });
+    }
+
+    private void open() {
+        long nowNs = world.time.nanoTime();
+        long driftMax = world.options.driftPpmMax;
+        SplittableRandom clocks = world.prng.stream(Decision.CLOCK, number, bootNumber());
+        long driftPpm = driftMax == 0 ? 0 : clocks.nextLong(2 * driftMax + 1) - driftMax;
+        clock = new MemberClock(world.time, 1 + clocks.nextLong(1L << 40), driftPpm);
+        pauses = new PauseMeter(world.options, nowNs);
+        threads.onStarting();
+        world.log(name + ": boot " + bootNumber() + " begins");
+        failStarts();
+        disk.plan(diskFaults);
+        threads.beginTurn(); // the syncs of the failed starts take no time
+        world.raft.onOpening();
+        host.limitClients(settings.clientInFlightMax, settings.clientQueueBytes);
+        Observers observers = new Observers();
+        host.start(context(), observers);
+        if (world.options.has(Feature.PROBED_READS) && world.hasOneTimeline()) {
+            interleaved = new InterleavedReads(world, tracked, this::runCycle, observers.observed.readers());
+        }
+        host.copyLentValuesOn(new LateCopies(world.run, tracked, threads));
+        tracked.onOpened();
+        world.onOpened(this);
+        if (backup != null) {
+            backup.onOpened(node(), clock);
+        }
+        if (pageCache != null) {
+            pageCache.onOpened(node());
+        }
+        threads.schedule(SimThread.NODE, nowNs + random.nextLong(pollNs()));
+        diskAgents.onOpened(nowNs);
+        threads.onOpened();
+    }
+
     private void failStarts() {
         for (; startsToFail > 0; startsToFail--) {
             host.failStart(context(), new Observers());
-            world.log(name + ": boot " + bootNumber + " fails");
+            world.log(name + ": boot " + bootNumber() + " fails");
             world.coverage.note(
                     rot.isOnUndetectedImage() ? Sometimes.START_FAILED_ON_OLD_IMAGE : Sometimes.START_FAILED);
-            bootNumber++;
+            tracked.onStarting(build());
         }
-    }
-
-    /** It is about to vote, for itself or for another member. */
-    public void onVote() {
-        rot.requireDetection("votes");
     }
 
     private NodeContext context() {
         return settings.tune(new NodeContext())
                 .config(world.config(this, false))
-                .featureLevel(build.supportedLevel())
-                .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
+                .featureLevel(build().supportedLevel())
+                .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber()))
                 .lineageQuery(world.testbed::query)
                 .clock(world.ports.clock(clock))
                 .backup(backup == null ? null : backup.context())
-                .lineageQuery(world.testbed::query)
-                .trace(world.hasOneHistory() ? world.raft.trace(this) : RaftTrace.NONE)
+                .trace(world.hasOneTimeline() ? world.raft.trace(tracked) : RaftTrace.NONE)
                 .watchLimits(world.options.watchLimits(number))
                 .machine(limits -> world.options.machineLimits(limits, number))
                 .walRetainedBytes(world.options.walRetainedBytes)
@@ -289,69 +245,37 @@ public final class SimMember {
 
     /** Schedules a duty cycle, because input has arrived. */
     void wake(long timeNs) {
-        if (isUp()) {
-            world.scheduler.sooner(nodeSlot, timeNs);
-        }
+        threads.wakeNode(timeNs);
     }
 
     void pause(long untilNs) {
-        pausedUntilNs = untilNs;
-    }
-
-    /** Lets uncached data be read outside the node's thread, in a seed that has no cold page cache. Before a boot. */
-    void useReaderThreads() {
-        pageCache = pageCache == null ? new MemberPageCache(world, this) : pageCache;
+        threads.pause(untilNs);
     }
 
     /** Ends a pause or a disk stall early. */
     void resume() {
-        syncingUntilNs.clear();
-        pausedUntilNs = 0;
-        delay.end();
-        if (isUp()) {
-            long nowNs = world.time.nanoTime();
-            world.scheduler.sooner(nodeSlot, nowNs);
-            world.scheduler.sooner(syncSlot, nowNs);
-            world.scheduler.sooner(checkpointSlot, nowNs);
-            world.scheduler.sooner(writerSlot, nowNs);
-            world.scheduler.sooner(spaceSlot, nowNs);
-            if (pageCache != null) {
-                pageCache.resume();
-            }
+        threads.resume();
+        if (isUp() && pageCache != null) {
+            pageCache.resume();
         }
     }
 
-    /** How long the running thread has waited for syncs in this turn. What it sends now leaves that much later. */
-    long blockedNs() {
-        blockedNs += world.environment.syncsNs(this, disk.syncCount() - chargedSyncs, random);
-        chargedSyncs = disk.syncCount();
-        return blockedNs;
-    }
-
-    private void block(int slot, long durationNs) {
-        syncingUntilNs.put(slot, world.time.nanoTime() + durationNs);
-    }
-
-    private boolean isSyncing(int slot) {
-        return isLate(slot, syncingUntilNs.getOrDefault(slot, 0L));
-    }
-
-    private void turn(Runnable move) {
-        chargedSyncs = disk.syncCount();
-        blockedNs = 0;
+    /** Runs a step of one thread, and ends the process if the step crashes or stops it. */
+    private void turn(Runnable step) {
+        threads.beginTurn();
         try {
-            move.run();
+            step.run();
         } catch (SimCrash crash) {
-            reportApplied();
+            reportInterruptedCycle();
             world.log(name + ": " + crash.getMessage());
             crashProcess();
         } catch (StorageException e) {
-            reportApplied();
+            reportInterruptedCycle();
             world.onStopped(this, e);
             crashProcess();
         } catch (UnsupportedVersionException e) {
-            reportApplied();
-            world.levels.onStopped(this, rot.isDamaged(), e);
+            reportInterruptedCycle();
+            world.levels.onStopped(tracked, rot.isDamaged(), e);
             stopAsTooOld(e);
         }
     }
@@ -361,76 +285,41 @@ public final class SimMember {
         end("stops: " + e.getMessage(), host::kill);
     }
 
-    private boolean isLate(int process, long untilNs) {
-        if (untilNs > world.time.nanoTime()) {
-            world.scheduler.set(process, untilNs);
-            return true;
-        }
-        return false;
-    }
-
-    private boolean isLate(int process, Calls calls) {
-        return isLate(process, pausedUntilNs)
-                || isSyncing(process)
-                || isLate(process, delay.endOfCallNs(calls, world.time.nanoTime()));
-    }
-
-    private void stepNodeAgent() {
-        if (!isUp() || isLate(nodeSlot, pausedUntilNs) || isSyncing(nodeSlot)) {
+    private void stepNode() {
+        if (!isUp() || threads.postpones(SimThread.NODE)) {
             return;
         }
         world.onNodeTurn(this);
-        boolean isLong = beginLongTurn();
+        boolean isSlow = beginSlowCycle();
         int work = interleaved == null ? runCycle() : interleaved.stepNode();
-        if (isLong) {
+        if (isSlow) {
             clock.pass(0, 0);
         }
-        block(nodeSlot, blockedNs());
+        threads.endTurn(SimThread.NODE);
         world.ports.afterTurn(node());
         long nowNs = world.time.nanoTime();
-        observe();
+        reportCycle();
         if (pageCache != null) {
             pageCache.afterCycle(node());
         }
-        if (node().log().appendedPosition() != appendedPosition) {
-            appendedPosition = node().log().appendedPosition();
-            world.levels.check(this);
-            wakeSyncAgent();
-        }
-        if (node().syncAgent().isSavePending()) {
-            wakeSyncAgent();
-        }
-        if (node().log().wantsWork()) {
-            world.scheduler.sooner(spaceSlot, nowNs + world.options.fsyncNs);
+        if (diskAgents.afterCycle(nowNs)) {
+            world.levels.check(tracked);
         }
         long waitNs = work > 0 ? world.options.cycleNs : node().nodeAgent().dueNs(sleepNs());
-        world.scheduler.sooner(nodeSlot, nowNs + waitNs);
+        threads.wake(SimThread.NODE, nowNs + waitNs);
         deliverReplies();
     }
 
-    /** A pause ends here, and not before a read that surrounds the cycle: in a long turn, that read takes time. */
-    int runCycle() {
-        noteGap();
+    /** A pause lasts until the cycle itself begins, because a read that surrounds a slow cycle also takes time. */
+    private int runCycle() {
+        pauses.onCycle(clock.nextReadingNs());
         return host.step(SimThread.NODE);
     }
 
     /** Gives the I/O thread a turn between two duty cycles. It runs even while the node thread waits for a sync. */
     void runIoThread() {
-        if (pausedUntilNs <= world.time.nanoTime() && host.runIoThread()) {
+        if (!threads.isProcessPaused() && host.runIoThread()) {
             deliverReplies();
-        }
-    }
-
-    /** A Raft message is about to leave. */
-    void onRaftMessage(DirectBuffer frame, int offset, int length) {
-        if (interleaved != null) {
-            interleaved.onRaftMessage(frame, offset, length);
-        }
-    }
-
-    private void onIndexAccess() {
-        if (interleaved != null) {
-            interleaved.onIndexAccess();
         }
     }
 
@@ -440,173 +329,51 @@ public final class SimMember {
         }
     }
 
-    private void wakeSyncAgent() {
-        if (world.scheduler.timeOf(syncSlot) == Scheduler.NEVER) {
-            world.scheduler.set(syncSlot, world.time.nanoTime() + ClusterOptions.around(random, world.options.fsyncNs));
-        }
+    private long sleepNs() {
+        return world.options.has(Feature.SLEEP_UNTIL_DUE) ? node().nodeAgent().sleepNs() : pollNs();
     }
 
-    private long sleepNs() {
-        return world.options.has(Feature.SLEEP_UNTIL_DUE) ? node().nodeAgent().sleepNs() : idleNs;
+    private long pollNs() {
+        return world.options.heartbeatMs * MS_NS / 5;
     }
 
     /** Simulates a slow apply that is too short to count as a process pause. */
-    private boolean beginLongTurn() {
-        int oneIn = world.options.longTurnOneIn;
-        boolean isLong = oneIn > 0 && !world.isFaultPhaseOver && random.nextInt(oneIn) == 0;
-        if (isLong) {
+    private boolean beginSlowCycle() {
+        int oneIn = world.options.slowCycleOneIn;
+        boolean isSlow = oneIn > 0 && !world.run.isFaultPhaseOver && random.nextInt(oneIn) == 0;
+        if (isSlow) {
             long atMostNs = world.options.electionMs * MS_NS / 4;
             clock.pass(1 + random.nextLong(atMostNs / 2), atMostNs);
         }
-        return isLong;
+        return isSlow;
     }
 
-    /** A gap of half an election timeout between duty cycles is a process pause, which stops the lease clock. */
-    private void noteGap() {
-        sleptNs += gapNs(clock.nextReadingNs());
-        lastTurnNs = clock.nextReadingNs();
-    }
-
-    /** The time since the last duty cycle, if that counts as a pause; otherwise 0. */
-    private long gapNs(long nowNs) {
-        long sinceNs = nowNs - lastTurnNs;
-        long longNs = world.options.electionMs * MS_NS / 2;
-        return sinceNs > longNs + longNs * world.options.driftPpmMax / 1_000_000 + MS_NS ? sinceNs : 0;
-    }
-
-    /** The total time for which this process has been paused. */
-    long sleptNs() {
-        return sleptNs + gapNs(world.time.nanoTime());
-    }
-
-    boolean isStalled() {
-        return delay.isActive(world.time.nanoTime());
-    }
-
-    boolean isPaused() {
-        return Math.max(pausedUntilNs, syncingUntilNs.getOrDefault(nodeSlot, 0L)) > world.time.nanoTime();
-    }
-
-    private void observe() {
-        if (!world.hasOneHistory()) {
+    private void reportCycle() {
+        if (!world.hasOneTimeline()) {
             return;
         }
-        long now = node().machine().appliedIndex();
-        if (node().machine() != machineSeen) {
-            machineSeen = node().machine();
-            applied = machineSeen.installedIndex();
-            installCount++;
-            world.onInstalled(this, applied);
+        if (tracked.hasNewState()) {
+            tracked.onInstalled();
+            world.onInstalled(this, applied());
         }
-        long from = applied;
-        applied = now;
-        world.onMoved(this, from, now);
+        long from = applied();
+        tracked.onApplied(node().machine().appliedIndex());
+        world.onMoved(this, from, applied());
         if (interleaved != null) {
             interleaved.checkHits();
         }
     }
 
-    /** The last duty cycle was interrupted, but clients may have replies for the entries that it applied. */
-    private void reportApplied() {
-        if (world.hasOneHistory() && node() != null && node().machine() == machineSeen) {
-            long from = applied;
-            applied = Math.max(from, node().machine().appliedIndex());
-            if (applied > from) {
+    /** Clients may have replies for the entries that an interrupted duty cycle applied. */
+    private void reportInterruptedCycle() {
+        if (world.hasOneTimeline() && isUp() && !tracked.hasNewState()) {
+            long from = applied();
+            tracked.onApplied(Math.max(from, node().machine().appliedIndex()));
+            if (applied() > from) {
                 world.coverage.note(Sometimes.STOPPED_IN_CYCLE_THAT_APPLIED);
             }
-            world.onApplied(this, from, applied);
+            world.onApplied(this, from, applied());
         }
-    }
-
-    /** How long this member's last save of a term or vote took, or has taken so far. */
-    long voteSaveNs() {
-        return voteSaveBeganNs < 0 ? voteSaveNs : world.time.nanoTime() - voteSaveBeganNs;
-    }
-
-    private void timeVoteSave() {
-        voteSaveNs = voteSaveNs();
-        if (!isUp() || !node().superblock().hasNotedVote()) {
-            voteSaveBeganNs = -1;
-        } else if (voteSaveBeganNs < 0) {
-            voteSaveBeganNs = world.time.nanoTime();
-        }
-    }
-
-    private void stepSyncAgent() {
-        timeVoteSave();
-        if (!isUp() || isLate(syncSlot, Calls.WAL_SYNCS)) {
-            return;
-        }
-        boolean savesSuperblock = node().syncAgent().isSavePending();
-        if (node().syncAgent().hasWork() && beginsSyncs(syncSlot, savesSuperblock ? SUPERBLOCK_SYNCS : 1)) {
-            return;
-        }
-        begunSyncs.remove(syncSlot);
-        if (host.step(SimThread.SYNC) > 0) {
-            timeVoteSave();
-            wake(world.time.nanoTime());
-        }
-        if (node().syncAgent().hasWork()) {
-            wakeSyncAgent();
-        }
-    }
-
-    /** Makes a thread wait before a step, so that its result is neither durable nor visible until the time is over. */
-    private boolean beginsSyncs(int slot, int count) {
-        if (begunSyncs.getOrDefault(slot, 0) >= count) {
-            return false;
-        }
-        begunSyncs.put(slot, count);
-        block(slot, world.environment.syncsNs(this, count, random));
-        return isSyncing(slot);
-    }
-
-    private void stepSpaceAgent() {
-        if (!isUp() || isLate(spaceSlot, Calls.CHECKPOINTS)) {
-            return;
-        }
-        if (node().superblock().hasNotes()) {
-            if (beginsSyncs(spaceSlot, SUPERBLOCK_SYNCS)) {
-                return;
-            }
-            chargedSyncs += SUPERBLOCK_SYNCS;
-        }
-        begunSyncs.remove(spaceSlot);
-        afterBackgroundStep(spaceSlot, host.step(SimThread.SPACE));
-    }
-
-    private void stepCheckpointAgent() {
-        if (!isUp() || isLate(checkpointSlot, Calls.CHECKPOINTS)) {
-            return;
-        }
-        afterBackgroundStep(checkpointSlot, host.step(SimThread.CHECKPOINT));
-    }
-
-    private void afterBackgroundStep(int slot, int work) {
-        block(slot, blockedNs());
-        long nowNs = world.time.nanoTime();
-        if (work > 0) {
-            wake(nowNs);
-        }
-        world.scheduler.sooner(
-                slot, nowNs + (work > 0 ? ClusterOptions.around(random, world.options.fsyncNs) : PAGES_PERIOD_NS));
-    }
-
-    /** The agent runs late, so that reads, views and checkpoints meet values that are not in the file yet. */
-    private void wakeWriterAgent() {
-        world.scheduler.sooner(
-                writerSlot, world.time.nanoTime() + ClusterOptions.around(random, world.options.fsyncNs));
-    }
-
-    private void stepWriterAgent() {
-        if (!isUp() || isLate(writerSlot, Calls.VALUE_WRITES)) {
-            return;
-        }
-        if (host.step(SimThread.WRITER) > 0) {
-            wakeWriterAgent();
-        }
-        block(writerSlot, blockedNs());
-        world.scheduler.sooner(writerSlot, world.time.nanoTime() + WRITER_PERIOD_NS);
     }
 
     /** The machine loses its power. */
@@ -653,7 +420,7 @@ public final class SimMember {
             world.onEnding(this);
             isClosing = true;
             host.stop();
-            log.onAllSynced();
+            tracked.log.onAllSynced();
             world.log(name + ": clean stop");
             forget();
             world.onEnded(this);
@@ -662,13 +429,9 @@ public final class SimMember {
 
     private void forget() {
         isClosing = false;
-        machineSeen = null;
         interleaved = null;
-        world.scheduler.set(nodeSlot, Scheduler.NEVER);
-        world.scheduler.set(syncSlot, Scheduler.NEVER);
-        world.scheduler.set(checkpointSlot, Scheduler.NEVER);
-        world.scheduler.set(writerSlot, Scheduler.NEVER);
-        world.scheduler.set(spaceSlot, Scheduler.NEVER);
+        tracked.onEnded();
+        threads.onEnded();
         for (ConnectedClient client : new ArrayList<>(connectedClients)) {
             client.lose();
         }
@@ -686,12 +449,12 @@ public final class SimMember {
 
         @Override
         public FileStore files(FileStore files) {
-            return ports.files(files, bootNumber);
+            return ports.files(files, bootNumber());
         }
 
         @Override
         public KeyIndex index(KeyIndex index) {
-            return ports.index(((HeapKeyIndex) index).hook(SimMember.this::onIndexAccess));
+            return ports.index(((HeapKeyIndex) index).hook(this::onIndexAccess));
         }
 
         @Override
@@ -702,16 +465,29 @@ public final class SimMember {
 
         @Override
         public PeerLink peers(PeerLink link) {
-            if (!world.hasOneHistory()) {
+            if (!world.hasOneTimeline()) {
                 return link;
             }
-            DurabilityCheck durability = new DurabilityCheck(SimMember.this, world.raft, diskFaults::takeVoteSynced);
-            return world.ports.peers(new ObservedPeers(link, durability, SimMember.this, world));
+            DurabilityCheck durability = new DurabilityCheck(
+                    tracked, world.raft, diskFaults::takeVoteSynced, () -> rot.requireDetection("votes"));
+            return world.ports.peers(new ObservedPeers(link, durability, tracked, world, this::onRaftMessage));
         }
 
         @Override
         public void beforeAgents(Node node) {
-            node.writerAgent().wakers(() -> wake(world.time.nanoTime()), SimMember.this::wakeWriterAgent);
+            node.writerAgent().wakers(() -> wake(world.time.nanoTime()), diskAgents::wakeWriter);
+        }
+
+        private void onRaftMessage(DirectBuffer frame, int offset, int length) {
+            if (interleaved != null) {
+                interleaved.onRaftMessage(frame, offset, length);
+            }
+        }
+
+        private void onIndexAccess() {
+            if (interleaved != null) {
+                interleaved.onIndexAccess();
+            }
         }
     }
 }

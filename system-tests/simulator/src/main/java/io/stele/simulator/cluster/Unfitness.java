@@ -15,7 +15,8 @@ enum Unfitness {
     void impose(ClusterWorld world, SimMember member) {
         switch (this) {
             case FULL_DISK -> member.host.fillDisk(0);
-            case HUNG_DISK -> member.delay.begin(EnumSet.allOf(Calls.class), DiskDelay.HANG_NS, Scheduler.NEVER);
+            case HUNG_DISK ->
+                member.threads.delay.begin(EnumSet.allOf(Calls.class), DiskDelay.HANG_NS, Scheduler.NEVER);
             case PAUSED -> member.pause(Scheduler.NEVER);
             case ISOLATED -> world.networkFaults.isolate(member);
         }

@@ -1,16 +1,16 @@
 package io.stele.simulator.cluster;
 
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
-import io.stele.simulator.check.Messages;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.WatchOptions;
 import io.stele.simulator.workload.WatchSpec;
@@ -142,7 +142,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     private boolean isOverdue(long nowNs) {
-        return !world.isFaultPhaseOver
+        return !world.run.isFaultPhaseOver
                 && !asked.isEmpty()
                 && nowNs - asked.values().iterator().next().sinceNs > world.options.timeoutNs;
     }
@@ -212,14 +212,14 @@ final class WatchClient implements ConnectedClient {
     }
 
     private void send(byte[] request) {
-        world.timeline.fold(request);
+        world.trace.fold(request);
         connection.send(new UnsafeBuffer(request), 0, request.length);
         member.wake(world.time.nanoTime() + world.options.cycleNs);
     }
 
     private void connect(SimMember newMember) {
         member = newMember;
-        installCount = member.installCount();
+        installCount = member.tracked.installCount();
         connection = member.connect();
         member.connectedClients.add(this);
     }
@@ -273,7 +273,7 @@ final class WatchClient implements ConnectedClient {
 
     @Override
     public void onFrame(byte[] frame) {
-        world.timeline.fold(frame);
+        world.trace.fold(frame);
         MessageSequence m = Messages.of(frame);
         m.next();
         switch (m.templateId()) {
@@ -428,14 +428,14 @@ final class WatchClient implements ConnectedClient {
     }
 
     private void onEvents(WatchFrame frame) {
-        if (world.timeline.isRead()) {
+        if (world.trace.isRead()) {
             log("gets " + frame.events().size() + " events up to revision " + frame.revision()
                     + (frame.isFragment() ? ", a fragment," : "") + " for " + frame.watchIds());
         }
         if (frame.watchIds().size() > 1) {
             world.coverage.note(Sometimes.WATCH_EVENT_FOR_SEVERAL);
         }
-        if (member.installCount() > installCount) {
+        if (member.tracked.installCount() > installCount) {
             world.coverage.note(Sometimes.WATCH_ACROSS_SNAPSHOT);
         }
         WatchCheck.MemberRevisions memberRevisions = memberRevisions();
@@ -450,7 +450,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     private void log(String line) {
-        if (world.timeline.isRead()) {
+        if (world.trace.isRead()) {
             world.log("watcher " + number + ": " + line);
         }
     }

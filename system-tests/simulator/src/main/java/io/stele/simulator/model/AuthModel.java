@@ -1,9 +1,9 @@
 package io.stele.simulator.model;
 
-import static io.stele.simulator.check.Messages.bytes;
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.bytes;
+import static io.stele.simulator.message.Messages.decode;
 
-import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;

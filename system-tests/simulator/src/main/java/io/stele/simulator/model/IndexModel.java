@@ -2,7 +2,7 @@ package io.stele.simulator.model;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.stele.simulator.check.SimLabels;
+import io.stele.simulator.message.SimLabels;
 import io.stele.transport.ApiError;
 import java.util.Map;
 import java.util.SortedMap;
@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /** Which label indexes existed after each command. How far an index is built must not show in any result. */
 final class IndexModel {
     /** Prefixes by name, from each command on. */
-    private final TreeMap<Long, Map<String, String>> history = new TreeMap<>(Map.of(0L, Map.of()));
+    private final TreeMap<Long, Map<String, String>> definitionsByCommand = new TreeMap<>(Map.of(0L, Map.of()));
 
     private final KeyModel keys;
 
@@ -80,12 +80,12 @@ final class IndexModel {
     }
 
     private Map<String, String> at(long commandCount) {
-        return history.floorEntry(commandCount).getValue();
+        return definitionsByCommand.floorEntry(commandCount).getValue();
     }
 
     private Map<String, String> change() {
         Map<String, String> next = new TreeMap<>(at(Long.MAX_VALUE));
-        history.put(keys.commandCount, next);
+        definitionsByCommand.put(keys.commandCount, next);
         return next;
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.simulator.model;
 
-import static io.stele.simulator.check.Messages.bytes;
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.bytes;
+import static io.stele.simulator.message.Messages.decode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.stele.transport.MessageSequence;

@@ -2,8 +2,8 @@ package io.stele.simulator.model;
 
 import io.stele.machine.RequestSize;
 import io.stele.simulator.NodeSettings;
-import io.stele.simulator.check.CanonicalReply;
-import io.stele.simulator.check.Change;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Change;
 import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -25,7 +25,7 @@ final class SessionModel {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Done(long sequence, byte[] answer) {}
 
-    private static final class Session {
+    private static final class SessionState {
         final Map<Long, Done> slots = new HashMap<>();
         long usedIndex;
     }
@@ -33,7 +33,7 @@ final class SessionModel {
     private final int sessionsMax;
 
     /** The live sessions, by the log index that opened them. */
-    private final TreeMap<Long, Session> sessions = new TreeMap<>();
+    private final TreeMap<Long, SessionState> sessions = new TreeMap<>();
 
     /** The opening log index of each session ID, evicted sessions included. */
     private final Map<Long, Long> names = new HashMap<>();
@@ -58,14 +58,14 @@ final class SessionModel {
                 sessions.remove(usedLongestAgo());
             }
         }
-        Session session = new Session();
+        SessionState session = new SessionState();
         session.usedIndex = logIndex;
         sessions.put(logIndex, session);
     }
 
     private Long usedLongestAgo() {
         Long oldest = sessions.firstKey();
-        for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
+        for (Map.Entry<Long, SessionState> entry : sessions.entrySet()) {
             if (entry.getValue().usedIndex < sessions.get(oldest).usedIndex) {
                 oldest = entry.getKey();
             }
@@ -73,7 +73,7 @@ final class SessionModel {
         return oldest;
     }
 
-    private Session session(long sessionId) {
+    private SessionState session(long sessionId) {
         Long logIndex = names.get(sessionId);
         return logIndex == null || logIndex <= disownedTo ? null : sessions.get(logIndex);
     }
@@ -92,7 +92,7 @@ final class SessionModel {
     }
 
     Verdict lookUp(SessionSequence numbers) {
-        Session session = session(numbers.sessionId());
+        SessionState session = session(numbers.sessionId());
         if (numbers.sequence() <= 0) {
             return Verdict.OVERTAKEN;
         }
@@ -107,7 +107,7 @@ final class SessionModel {
     }
 
     void remember(SessionSequence numbers, byte[] answer, long logIndex) {
-        Session session = session(numbers.sessionId());
+        SessionState session = session(numbers.sessionId());
         session.slots.put(numbers.sequence() % SLOTS, new Done(numbers.sequence(), answer));
         session.usedIndex = logIndex;
     }

@@ -1,7 +1,7 @@
 package io.stele.simulator.model;
 
-import io.stele.simulator.check.Change;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.Change;
+import io.stele.simulator.message.Messages;
 
 /**
  * A request as an operation on single-key registers.

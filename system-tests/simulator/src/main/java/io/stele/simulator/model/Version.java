@@ -1,6 +1,6 @@
 package io.stele.simulator.model;
 
-import io.stele.simulator.check.Change;
+import io.stele.simulator.message.Change;
 
 /**
  * One version of a key.

@@ -1,6 +1,6 @@
 package io.stele.simulator.sweep;
 
-import io.stele.simulator.World;
+import io.stele.simulator.single.World;
 import io.stele.simulator.workload.RequestWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;

@@ -7,7 +7,7 @@ import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
-import io.stele.simulator.World;
+import io.stele.simulator.single.World;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.SimCrash;
@@ -70,7 +70,7 @@ public final class Sweep {
     /** Runs the script once. */
     public Verdict run(Point point) {
         World world = new World(script.settings(), ports, CLIENTS, listener);
-        Violation violation = Violation.of(() -> logPoint(world, point), world.timeline);
+        Violation violation = Violation.of(() -> logPoint(world, point), world.trace);
         return world.verdict(script.name() + " " + point, violation);
     }
 
@@ -102,7 +102,7 @@ public final class Sweep {
             if (!world.wasFaultInjected()) {
                 throw e;
             }
-            world.timeline.log("the node stopped: " + e.getMessage());
+            world.trace.log("the node stopped: " + e.getMessage());
             world.coverage.note(
                     point.fault() == DiskFault.EIO ? Sometimes.ERROR_STOPPED_NODE : Sometimes.NO_SPACE_STOPPED_NODE);
             world.crashProcess(point.tearSeed() % 2 == 1, seed);

@@ -1,7 +1,7 @@
 package io.stele.simulator.workload;
 
-import io.stele.simulator.check.CanonicalReply;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Messages;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
@@ -31,7 +31,7 @@ public final class Call {
 
     public Identity identity = Identity.ROOT;
 
-    /** A description for the timeline. */
+    /** A description for the trace. */
     public final String text;
 
     /** Last log index that was applied when the call was made; -1 before it was. */

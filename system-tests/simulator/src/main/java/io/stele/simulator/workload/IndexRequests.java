@@ -2,7 +2,7 @@ package io.stele.simulator.workload;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.stele.simulator.check.SimLabels;
+import io.stele.simulator.message.SimLabels;
 import io.stele.transport.codec.LabelFormat;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.SelectRequestEncoder;

@@ -2,8 +2,8 @@ package io.stele.simulator.workload;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.stele.simulator.check.Change;
-import io.stele.simulator.check.SimLabels;
+import io.stele.simulator.message.Change;
+import io.stele.simulator.message.SimLabels;
 import io.stele.transport.codec.EventFlagsEncoder;
 import java.util.Arrays;
 import java.util.SplittableRandom;

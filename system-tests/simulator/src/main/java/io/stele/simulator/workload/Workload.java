@@ -1,6 +1,6 @@
 package io.stele.simulator.workload;
 
-import io.stele.simulator.check.SimLabels;
+import io.stele.simulator.message.SimLabels;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;

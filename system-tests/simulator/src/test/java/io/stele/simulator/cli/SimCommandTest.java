@@ -26,8 +26,8 @@ class SimCommandTest {
     }
 
     @Test
-    void shouldPrintATimelineOfOneSeed() {
-        assertEquals(0, run("--node", "--seed", "5", "--timeline"));
+    void shouldPrintTheTraceOfOneSeed() {
+        assertEquals(0, run("--node", "--seed", "5", "--trace"));
         assertTrue(output.contains("boot 1 begins"), output);
         assertTrue(output.contains("nothing was violated"), output);
         assertEquals(0, run("--cluster", "--seed", "7", "--timeline"));

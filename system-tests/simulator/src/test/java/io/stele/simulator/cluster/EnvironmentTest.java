@@ -20,7 +20,7 @@ class EnvironmentTest {
                             world,
                             new Environment(syncMs * MS_NS, Environment.ALL, roundTripMs * MS_NS, Environment.ALL))
                     .run();
-            world.answers.checkHistories();
+            world.answers.checkLinearizability();
             return true;
         });
     }
@@ -62,7 +62,7 @@ class EnvironmentTest {
 
     /** With the drawn sizes, a WAL on such disks takes about 1 KB a second, which is less than the writers offer. */
     private static void slowFromTheStart(ClusterWorld world, Environment slow) {
-        world.environment = slow;
+        world.run.environment = slow;
         for (SimMember member : world.members) {
             member.settings.segmentBytes = 256 * 1024;
             member.settings.checkpointBytes = 256 * 1024;

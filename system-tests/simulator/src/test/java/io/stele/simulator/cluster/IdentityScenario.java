@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.simulator.Build;
 import io.stele.simulator.NodeLogs;
 import io.stele.simulator.Prng;
 import io.stele.simulator.Violation;
@@ -20,7 +21,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Hosts with unchanged flags lose any set of their disks, and start copies of them. A bootstrap and missing
- * mounts leave one history, so every check of a seeded run applies to them. After other mistakes there may be several,
+ * mounts leave one timeline, so every check of a seeded run applies to them. After other mistakes there may be several,
  * and the rule is that no member erases the last copy of an acknowledged write.
  *
  * <p>Mistakes happen when the members of each origin have met, and a clone is older than its original's last start.
@@ -73,12 +74,12 @@ final class IdentityScenario {
         NodeLogs.silence();
         Prng prng = new Prng(seed);
         ClusterWorld world = new ClusterWorld(prng, new ClusterOptions(prng), ClusterPorts.NO_BUGS, null);
-        world.isFaultPhaseOver = true;
+        world.run.isFaultPhaseOver = true;
         IdentityScenario scenario = new IdentityScenario(world);
         world.rollout.installOnAll(Build.release(releases.first()));
         scenario.bootstrap();
         world.members.forEach(scenario::stop);
-        world.allowSeveralHistories();
+        world.allowSeveralTimelines();
         scenario.meet();
         world.rollout.installOnAll(Build.release(releases.later()));
         for (int i = 0; i < MISTAKES; i++) {

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.simulator.Decision;
-import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
@@ -95,7 +95,7 @@ class PlannedTransferTest {
                 assertEquals(Call.Outcome.ANSWERED, call.outcome, call.toString());
                 assertNull(call.error(), call.toString());
             }
-            world.answers.checkHistories();
+            world.answers.checkLinearizability();
         }
 
         private void start() {

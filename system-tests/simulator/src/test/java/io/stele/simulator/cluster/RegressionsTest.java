@@ -41,7 +41,7 @@ class RegressionsTest {
                         + " | a re-elected leader still waited for truncated proposals of its earlier term",
                 "READ_MATCHED_EARLIER_STATE | ELECTIONS"
                         + " | check: the search for the state that a paused member's reply showed was too short",
-                "DIGEST_PROBE_TO_MEMBER_WITHOUT_STATE | MEMBERSHIP"
+                "DIGEST_REQUEST_TO_MEMBER_WITHOUT_STATE | MEMBERSHIP"
                         + " | a new member without state answered a corruption check and fenced itself",
                 "FAULTS_ENDED_DURING_MEMBERSHIP_CHANGE | MEMBERSHIP"
                         + " | simulator: a late addition or removal was missed in the recovery phase",

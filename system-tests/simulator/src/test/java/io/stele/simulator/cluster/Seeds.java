@@ -50,7 +50,7 @@ final class Seeds {
             if (options.kind == ClusterKind.PLAIN && options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
                 try {
                     ClusterWorld world = new ClusterWorld(prng, options, ClusterPorts.NO_BUGS, null);
-                    world.isFaultPhaseOver = true;
+                    world.run.isFaultPhaseOver = true;
                     world.networkFaults.clear();
                     world.settleClients();
                     runs += test.test(world) ? 1 : 0;

@@ -120,7 +120,7 @@ class SlowDiskTest {
             }
             Run run = new Run(world);
             test.accept(run);
-            world.answers.checkHistories();
+            world.answers.checkLinearizability();
             return true;
         });
     }
@@ -155,7 +155,7 @@ class SlowDiskTest {
         }
 
         void delay(SimMember member, Fault fault, long callNs) {
-            member.delay.begin(fault.calls, callNs, world.time.nanoTime() + FAULT_NS);
+            member.threads.delay.begin(fault.calls, callNs, world.time.nanoTime() + FAULT_NS);
             delayed.add(member);
         }
 
@@ -164,7 +164,7 @@ class SlowDiskTest {
             load(FAULT_NS);
             assertTrue(
                     longestWriteGapNs <= RESUME_NS,
-                    "no write succeeded for " + longestWriteGapNs / MS_NS + " ms while " + victim.delay);
+                    "no write succeeded for " + longestWriteGapNs / MS_NS + " ms while " + victim.threads.delay);
             delayed.clear();
             load(SECOND_NS);
         }

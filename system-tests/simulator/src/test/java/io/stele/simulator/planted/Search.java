@@ -3,11 +3,11 @@ package io.stele.simulator.planted;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.simulator.Ports;
-import io.stele.simulator.Simulation;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.cluster.ClusterSimulation;
 import io.stele.simulator.cluster.Profile;
+import io.stele.simulator.single.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster.check;
 
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.machine.auth.Principal;
 import io.stele.machine.auth.PrincipalEntry;
@@ -8,7 +8,7 @@ import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.model.AuthModel;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.AuthRequests;
@@ -36,7 +36,7 @@ public final class AccessCheck {
     private final PrincipalEntry principals = new PrincipalEntry();
 
     /** The model from each log index on. */
-    private final TreeMap<Long, AuthModel> history = new TreeMap<>(Map.of(0L, new AuthModel()));
+    private final TreeMap<Long, AuthModel> models = new TreeMap<>(Map.of(0L, new AuthModel()));
 
     /** For each revision of the keys, the log index of the last auth change at that revision. */
     private final TreeMap<Long, Long> changeByRevision = new TreeMap<>(Map.of(0L, 0L));
@@ -49,7 +49,7 @@ public final class AccessCheck {
     }
 
     public AuthModel newest() {
-        return history.lastEntry().getValue();
+        return models.lastEntry().getValue();
     }
 
     void onInternalEntry(long logIndex, byte[] request) {
@@ -76,7 +76,7 @@ public final class AccessCheck {
             coverage.note(next.isEnabled() ? Sometimes.AUTH_ENABLED : Sometimes.AUTH_DISABLED);
             keys.disownSessions();
         }
-        history.put(call.logIndex, next);
+        models.put(call.logIndex, next);
         changeByRevision.put(keys.revision(), call.logIndex);
         return answer;
     }
@@ -199,7 +199,7 @@ public final class AccessCheck {
     }
 
     private boolean any(long from, long to, Predicate<AuthModel> condition) {
-        return history.subMap(history.floorKey(from), true, to, true).values().stream()
+        return models.subMap(models.floorKey(from), true, to, true).values().stream()
                 .anyMatch(condition);
     }
 

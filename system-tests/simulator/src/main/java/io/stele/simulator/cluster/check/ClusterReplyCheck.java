@@ -4,9 +4,9 @@ import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.check.CommittedPrefix;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.model.ReferenceModel.Moment;
 import io.stele.simulator.workload.Call;
@@ -328,7 +328,7 @@ public final class ClusterReplyCheck {
     }
 
     /** At the end of a run, checks the clients' histories for linearizability. */
-    public void checkHistories() {
+    public void checkLinearizability() {
         RegisterHistories histories = new RegisterHistories();
         for (long id = 1; id <= lastCall; id++) {
             Call call = calls.get(id);

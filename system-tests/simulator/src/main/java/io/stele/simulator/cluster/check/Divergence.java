@@ -2,7 +2,6 @@ package io.stele.simulator.cluster.check;
 
 import io.stele.machine.StateMachine;
 import io.stele.simulator.Violation;
-import io.stele.simulator.cluster.SimMember;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /** Members that have applied the same entries have the same state. */
@@ -12,7 +11,7 @@ public final class Divergence {
     private final Long2ObjectHashMap<State> states = new Long2ObjectHashMap<>();
 
     /** Compares a member with the others at the same applied index. */
-    public void check(SimMember member) {
+    public void check(TrackedMember member) {
         check(member.name, member.node().machine());
     }
 

@@ -3,7 +3,6 @@ package io.stele.simulator.cluster.check;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.simulator.Violation;
-import io.stele.simulator.cluster.SimMember;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
 import java.util.function.BooleanSupplier;
@@ -13,14 +12,19 @@ import java.util.function.BooleanSupplier;
  * disk, not the member's state.
  */
 public final class DurabilityCheck {
-    private final SimMember member;
+    private final TrackedMember member;
     private final RaftChecks checks;
     private final BooleanSupplier voteSynced;
+    private final Runnable onVote;
     private long durableTerm;
     private long durableVote;
 
-    /** @param voteSynced whether the superblock was synced since the previous call */
-    public DurabilityCheck(SimMember member, RaftChecks checks, BooleanSupplier voteSynced) {
+    /**
+     * @param voteSynced whether the superblock was synced since the previous call
+     * @param onVote runs when the member is about to vote, for itself or for another member
+     */
+    public DurabilityCheck(TrackedMember member, RaftChecks checks, BooleanSupplier voteSynced, Runnable onVote) {
+        this.onVote = onVote;
         this.member = member;
         this.checks = checks;
         this.voteSynced = voteSynced;
@@ -47,7 +51,7 @@ public final class DurabilityCheck {
                         member + " says " + text(message) + ", its disk has its vote for "
                                 + Long.toHexString(durableVote));
             }
-            member.onVote();
+            onVote.run();
             checks.onVote(member, message.term(), candidate);
         } else if (message.type() == MessageType.APPEND_REPLY && !message.refused()) {
             checks.onAcknowledged(member, message.logIndex());

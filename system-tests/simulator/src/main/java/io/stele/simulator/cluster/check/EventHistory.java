@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster.check;
 
-import io.stele.simulator.check.Change;
+import io.stele.simulator.message.Change;
 import io.stele.simulator.model.ReferenceModel;
 import java.util.Arrays;
 import java.util.List;

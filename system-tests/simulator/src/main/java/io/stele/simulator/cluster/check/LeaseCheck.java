@@ -2,13 +2,13 @@ package io.stele.simulator.cluster.check;
 
 import static io.stele.simulator.SimTime.MS_NS;
 import static io.stele.simulator.SimTime.SECOND_NS;
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;

@@ -11,7 +11,6 @@ import io.stele.server.node.Node;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.cluster.SimMember;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.sim.SimDisk;
@@ -53,7 +52,7 @@ public final class LevelCheck {
         this.coverage = coverage;
     }
 
-    public void onOpened(SimMember member) {
+    public void onOpened(TrackedMember member) {
         if (member.build().reportedLevel() > oldLevel) {
             upgraded.add(member.memberId());
         } else if (member.build().supportedLevel() == oldLevel && upgraded.contains(member.memberId())) {
@@ -63,7 +62,7 @@ public final class LevelCheck {
     }
 
     /** The member has applied entries; {@code isNewest} if no other member has applied more. */
-    public void onApplied(SimMember member, boolean isNewest) {
+    public void onApplied(TrackedMember member, boolean isNewest) {
         if (hasRisen || !isNewest) {
             return;
         }
@@ -87,7 +86,7 @@ public final class LevelCheck {
     }
 
     /** Call whenever the member's log or state has changed. */
-    public void check(SimMember member) {
+    public void check(TrackedMember member) {
         Node node = member.node();
         int level = node.superblock().featureLevel();
         if (level > member.build().supportedLevel() || node.machine().featureLevel() > level) {
@@ -112,7 +111,7 @@ public final class LevelCheck {
     }
 
     /** The member refused to start; {@code before} is a copy of its disk from before the attempt. */
-    public void onRefusedStart(SimMember member, SimDisk before, UnsupportedVersionException e) {
+    public void onRefusedStart(TrackedMember member, SimDisk before, UnsupportedVersionException e) {
         requireTooOld(member, e);
         if (!before.names().equals(member.disk.names())
                 || !before.names().stream()
@@ -123,7 +122,7 @@ public final class LevelCheck {
     }
 
     /** The running member met an entry, snapshot or peer of a higher level. */
-    public void onStopped(SimMember member, boolean isDiskDamaged, UnsupportedVersionException e) {
+    public void onStopped(TrackedMember member, boolean isDiskDamaged, UnsupportedVersionException e) {
         requireTooOld(member, e);
         check(member);
         try (FileStore files = member.disk.copy().mount()) {
@@ -136,7 +135,7 @@ public final class LevelCheck {
         coverage.note(Sometimes.OLD_RELEASE_COULD_NOT_JOIN);
     }
 
-    private void requireTooOld(SimMember member, UnsupportedVersionException e) {
+    private void requireTooOld(TrackedMember member, UnsupportedVersionException e) {
         if (upgraded.isEmpty() || e.supported() != member.build().supportedLevel() || e.found() <= e.supported()) {
             throw violation(member + " stopped without cause: " + e.getMessage());
         }

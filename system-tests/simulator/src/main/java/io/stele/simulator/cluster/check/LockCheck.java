@@ -11,11 +11,11 @@ import java.util.List;
 public final class LockCheck {
     private record Taken(long leaseId, long token, long returnedNs) {}
 
-    private final List<Taken> history = new ArrayList<>();
+    private final List<Taken> acquisitions = new ArrayList<>();
 
     /** A client acquired the lock, with a request and a reply at these times. */
     public void onTaken(long leaseId, long token, long askedNs, long returnedNs) {
-        for (Taken before : history) {
+        for (Taken before : acquisitions) {
             if (before.returnedNs < askedNs && before.token >= token) {
                 throw new Violation(
                         "lock",
@@ -23,6 +23,6 @@ public final class LockCheck {
                                 + " had with token " + before.token + " before");
             }
         }
-        history.add(new Taken(leaseId, token, returnedNs));
+        acquisitions.add(new Taken(leaseId, token, returnedNs));
     }
 }

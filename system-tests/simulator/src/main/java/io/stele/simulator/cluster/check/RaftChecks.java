@@ -7,7 +7,6 @@ import io.stele.membership.Membership;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.cluster.SimMember;
 import io.stele.storage.wal.EntryView;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,7 +32,7 @@ public final class RaftChecks {
 
     private record Vote(long term, long memberId) {}
 
-    private final LongFunction<SimMember> byId;
+    private final LongFunction<TrackedMember> byId;
     private final Coverage coverage;
     private final Long2LongHashMap leaders = new Long2LongHashMap(NONE);
     private final Map<Vote, Long> votes = new HashMap<>();
@@ -48,17 +47,17 @@ public final class RaftChecks {
     private long committed;
 
     /** A member that was elected in its current cycle, and the commit index at that time. */
-    private SimMember elected;
+    private TrackedMember elected;
 
     private long committedAtElection;
 
-    public RaftChecks(LongFunction<SimMember> byId, Coverage coverage) {
+    public RaftChecks(LongFunction<TrackedMember> byId, Coverage coverage) {
         this.byId = byId;
         this.coverage = coverage;
     }
 
     /** Receives the role changes and commits of a member's Raft instance. */
-    public RaftTrace trace(SimMember member) {
+    public RaftTrace trace(TrackedMember member) {
         return new RaftTrace() {
             @Override
             public void onRole(long memberId, Role role, long term) {
@@ -74,7 +73,7 @@ public final class RaftChecks {
         };
     }
 
-    private void onLeader(SimMember member, long term) {
+    private void onLeader(TrackedMember member, long term) {
         long bootNumber = member.number * 1_000_000L + member.bootNumber();
         long before = leaders.get(term);
         if (before != NONE && before != bootNumber) {
@@ -97,14 +96,14 @@ public final class RaftChecks {
         }
     }
 
-    void onVote(SimMember member, long term, long candidate) {
+    void onVote(TrackedMember member, long term, long candidate) {
         Long before = votes.putIfAbsent(new Vote(term, member.memberId()), candidate);
         if (before != null && before != candidate) {
             throw new Violation("one vote", member + " votes twice in term " + term);
         }
     }
 
-    void onAcknowledged(SimMember member, long logIndex) {
+    void onAcknowledged(TrackedMember member, long logIndex) {
         observe(member);
         member.log.observeDisk(member.node().log(), member.disk);
         if (logIndex > member.log.durableTo()) {
@@ -116,7 +115,7 @@ public final class RaftChecks {
         member.log.onAcknowledged(logIndex);
     }
 
-    private void onCommitted(SimMember member, long logIndex) {
+    private void onCommitted(TrackedMember member, long logIndex) {
         if (member.node() == null) {
             return;
         }
@@ -149,10 +148,10 @@ public final class RaftChecks {
         }
     }
 
-    private void checkQuorum(SimMember leader, long logIndex, long term, long[] voters) {
+    private void checkQuorum(TrackedMember leader, long logIndex, long term, long[] voters) {
         int count = 0;
         for (long voter : voters) {
-            SimMember member = byId.apply(voter);
+            TrackedMember member = byId.apply(voter);
             if (member == null) {
                 continue;
             }
@@ -170,12 +169,12 @@ public final class RaftChecks {
     }
 
     /** A member's process is about to start. */
-    public void onOpening(SimMember member) {
+    public void onOpening() {
         elected = null;
     }
 
     /** A member has recovered from its disk. */
-    public void onOpened(SimMember member) {
+    public void onOpened(TrackedMember member) {
         LogTracker log = member.log;
         long first = member.node().log().firstIndex();
         for (long logIndex = Math.max(first, log.first()); logIndex <= log.durableTo(); logIndex++) {
@@ -192,7 +191,7 @@ public final class RaftChecks {
     }
 
     /** A member's cycle is over. */
-    public void onMoved(SimMember member) {
+    public void onMoved(TrackedMember member) {
         observe(member);
         member.log.onMoved(member.node().raft().logEpoch());
         long commit = member.node().raft().commitIndex();
@@ -212,7 +211,7 @@ public final class RaftChecks {
         }
     }
 
-    private void checkCommitted(SimMember member, long logIndex, String check) {
+    private void checkCommitted(TrackedMember member, long logIndex, String check) {
         long term = logIndex < member.log.first() ? committedTerms[(int) logIndex] : member.log.term(logIndex);
         if (logIndex > 0 && term != committedTerms[(int) logIndex]) {
             throw new Violation(
@@ -223,7 +222,7 @@ public final class RaftChecks {
     }
 
     /** A member's process is about to end. */
-    public void onEnding(SimMember member) {
+    public void onEnding(TrackedMember member) {
         observe(member);
         member.log.observeDisk(member.node().log(), member.disk);
         Raft raft = member.node().raft();
@@ -237,7 +236,7 @@ public final class RaftChecks {
         member.log.onEnded();
     }
 
-    private void observe(SimMember member) {
+    private void observe(TrackedMember member) {
         member.log.observe(member.node().log(), new LogTracker.Listener() {
             @Override
             public void onEntry(long logIndex, EntryView entry, long previousTerm) {
@@ -251,7 +250,7 @@ public final class RaftChecks {
         });
     }
 
-    private void onAppended(SimMember member, long logIndex, EntryView entry, long previousTerm) {
+    private void onAppended(TrackedMember member, long logIndex, EntryView entry, long previousTerm) {
         long key = key(logIndex, entry.term());
         long content = digest(entry, previousTerm);
         long before = entries.get(key);
@@ -277,7 +276,7 @@ public final class RaftChecks {
         return (hash ^ hash >>> 29) & Long.MAX_VALUE;
     }
 
-    private void onLogCut(SimMember member, long lastKept, long lastBefore) {
+    private void onLogCut(TrackedMember member, long lastKept, long lastBefore) {
         coverage.note(Sometimes.ENTRY_OVERWRITTEN);
         for (long logIndex = lastKept + 1; logIndex <= Math.min(lastBefore, committed); logIndex++) {
             if (member.log.term(logIndex) == committedTerms[(int) logIndex]) {

@@ -1,10 +1,10 @@
 package io.stele.simulator.cluster.check;
 
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.Linearizability.Event;
 import io.stele.simulator.cluster.check.Linearizability.Kind;
 import io.stele.simulator.cluster.check.Linearizability.Result;
+import io.stele.simulator.message.CanonicalReply;
 import io.stele.simulator.model.SingleKey;
 import io.stele.simulator.workload.Call;
 import java.util.ArrayList;

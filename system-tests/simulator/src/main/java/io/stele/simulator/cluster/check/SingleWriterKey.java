@@ -1,11 +1,11 @@
 package io.stele.simulator.cluster.check;
 
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.decode;
 
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
-import io.stele.simulator.check.Change;
-import io.stele.simulator.check.Messages;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.message.Change;
+import io.stele.simulator.message.Messages;
 import io.stele.simulator.workload.ExactlyOnceWrite;
 import io.stele.transport.codec.DeleteRangeReplyDecoder;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.stele.simulator.cluster.check;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.Change;
+import io.stele.simulator.message.Change;
 import io.stele.simulator.workload.WatchSpec;
 import io.stele.simulator.workload.Workload;
 import io.stele.transport.codec.EventFlagsDecoder;

@@ -1,7 +1,12 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
 import io.stele.server.sim.SimHost;
 import io.stele.server.sim.Testbed;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Prng;
+import io.stele.simulator.Rot;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Violation;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 
@@ -21,7 +26,7 @@ final class RotTrial {
             world.host.restore(intact.image());
             String damage = Rot.damage(world.host.disk(), prng.stream(Decision.ROT, 0, i))
                     .text();
-            world.timeline.log("rot: " + damage);
+            world.trace.log("rot: " + damage);
             try {
                 trial(world);
             } catch (Violation violation) {
@@ -38,7 +43,7 @@ final class RotTrial {
             world.bootUnchecked(Injection.Target.ANY, 0, DiskFault.NONE);
         } catch (StorageException e) {
             world.coverage.note(Sometimes.ROT_REFUSED_AT_START);
-            world.timeline.log("refused: " + e.getMessage());
+            world.trace.log("refused: " + e.getMessage());
             world.kill();
             return;
         }
@@ -47,7 +52,7 @@ final class RotTrial {
             world.coverage.note(Sometimes.ROT_WITHOUT_EFFECT);
         } catch (StorageException e) {
             world.coverage.note(Sometimes.ROT_STOPPED_NODE);
-            world.timeline.log("stopped: " + e.getMessage());
+            world.trace.log("stopped: " + e.getMessage());
         }
         world.kill();
     }

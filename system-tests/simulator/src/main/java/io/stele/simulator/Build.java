@@ -1,4 +1,4 @@
-package io.stele.simulator.cluster;
+package io.stele.simulator;
 
 import io.stele.machine.FeatureLevel;
 
@@ -7,12 +7,12 @@ public record Build(int supportedLevel, int reportedLevel) {
     public static final Build NEW = release(FeatureLevel.CURRENT);
 
     /** An older release is this code, limited to its feature level. */
-    static Build release(int level) {
+    public static Build release(int level) {
         return new Build(level, level);
     }
 
     /** The new release with {@code --feature-level-max}. */
-    static Build heldBack(int level) {
+    public static Build heldBack(int level) {
         return new Build(FeatureLevel.CURRENT, level);
     }
 }

@@ -1,9 +1,11 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.simulator.NodeSettings;
+import io.stele.simulator.Ports;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.Ballast;

@@ -1,6 +1,7 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
 import io.stele.simulator.Coverage.Total;
+import io.stele.simulator.Sometimes;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
@@ -51,8 +52,8 @@ final class Injection implements FaultPlan {
 
     @Override
     public DiskFault onCall(long call, DiskOperation operation, String name) {
-        world.timeline.fold(operation.name());
-        world.timeline.fold(name);
+        world.trace.fold(operation.name());
+        world.trace.fold(name);
         world.coverage.note(Total.PORT_CALLS);
         if (operation == DiskOperation.WRITE && name.equals("pages")) {
             rootWrites++;
@@ -65,7 +66,7 @@ final class Injection implements FaultPlan {
         happened = true;
         pageSyncFailed = isError() && operation == DiskOperation.SYNC && name.equals("pages");
         world.coverage.note(Total.FAULTS);
-        world.timeline.log("fault " + fault + " at call " + call + ": " + operation + " " + name);
+        world.trace.log("fault " + fault + " at call " + call + ": " + operation + " " + name);
         noteCrash(operation, name);
         return fault;
     }

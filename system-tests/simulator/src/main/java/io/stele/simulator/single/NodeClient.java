@@ -1,19 +1,20 @@
-package io.stele.simulator.workload;
+package io.stele.simulator.single;
 
-import io.stele.simulator.Timeline;
+import io.stele.simulator.Trace;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.check.ReplyCheck;
+import io.stele.simulator.message.CanonicalReply;
+import io.stele.simulator.workload.Call;
 import io.stele.transport.client.sim.SimClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** One simulated client with its connection and unanswered calls. It survives reconnects and restarts. */
-public final class Session {
+public final class NodeClient {
     private final int number;
     private final ReplyCheck answers;
-    private final Timeline timeline;
+    private final Trace trace;
 
     /** Unanswered calls, oldest first. */
     private final Map<Long, Call> waiting = new LinkedHashMap<>();
@@ -21,10 +22,10 @@ public final class Session {
     private SimClient connection;
     private long callCount;
 
-    public Session(int number, ReplyCheck answers, Timeline timeline) {
+    public NodeClient(int number, ReplyCheck answers, Trace trace) {
         this.number = number;
         this.answers = answers;
-        this.timeline = timeline;
+        this.trace = trace;
     }
 
     public int number() {
@@ -46,9 +47,9 @@ public final class Session {
 
     public void send(Call call, long appliedIndex) {
         answers.onInvoked(call, appliedIndex);
-        timeline.fold(call.correlationId);
-        if (timeline.isRead()) {
-            timeline.log("client " + number + " sends " + call);
+        trace.fold(call.correlationId);
+        if (trace.isRead()) {
+            trace.log("client " + number + " sends " + call);
         }
         waiting.put(call.correlationId, call);
         connection.send(new UnsafeBuffer(call.request), 0, call.request.length);
@@ -67,7 +68,7 @@ public final class Session {
     }
 
     private void onFrame(byte[] frame) {
-        timeline.fold(frame);
+        trace.fold(frame);
         Call call = waiting.get(CanonicalReply.correlationId(frame));
         if (call == null) {
             throw new Violation(
@@ -78,8 +79,8 @@ public final class Session {
         call.frames.add(frame);
         if (!CanonicalReply.isPartial(frame)) {
             waiting.remove(call.correlationId);
-            if (timeline.isRead()) {
-                timeline.log("client " + number + " has the reply to " + call);
+            if (trace.isRead()) {
+                trace.log("client " + number + " has the reply to " + call);
             }
             answers.onAnswered(call);
         }

@@ -1,7 +1,12 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
 import io.stele.simulator.Coverage.Total;
-import io.stele.simulator.workload.Session;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Ports;
+import io.stele.simulator.Prng;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Verdict;
+import io.stele.simulator.Violation;
 import io.stele.simulator.workload.Workload;
 import io.stele.storage.file.Ballast;
 import io.stele.storage.file.StorageException;
@@ -43,10 +48,10 @@ public final class Simulation {
         return run(seed, Ports.NO_BUGS, null);
     }
 
-    /** Runs a seed; {@code listener} takes a readable timeline and may be null. */
+    /** Runs a seed; {@code listener} takes a readable trace and may be null. */
     public static Verdict run(long seed, Ports ports, Consumer<String> listener) {
         Simulation simulation = new Simulation(seed, ports, listener);
-        Violation violation = Violation.of(simulation::run, simulation.world.timeline);
+        Violation violation = Violation.of(simulation::run, simulation.world.trace);
         return simulation.world.verdict("seed " + seed, violation);
     }
 
@@ -141,7 +146,7 @@ public final class Simulation {
         if (!hasCause) {
             throw new Violation("no failure without a cause", e.getMessage(), e);
         }
-        world.timeline.log("the node stopped: " + e.getMessage());
+        world.trace.log("the node stopped: " + e.getMessage());
         world.coverage.note(isFull ? Sometimes.NO_SPACE_STOPPED_NODE : Sometimes.ERROR_STOPPED_NODE);
         crashProcess();
     }
@@ -167,22 +172,22 @@ public final class Simulation {
     }
 
     private void stepClient() {
-        Session session = world.sessions.get(1 + prng.next(Decision.CLIENT, options.workload.clientCount));
-        SplittableRandom random = prng.stream(Decision.CLIENT, 1 + session.number(), world.stepCount());
-        session.receive(random.nextInt(8));
+        NodeClient client = world.clients.get(1 + prng.next(Decision.CLIENT, options.workload.clientCount));
+        SplittableRandom random = prng.stream(Decision.CLIENT, 1 + client.number(), world.stepCount());
+        client.receive(random.nextInt(8));
         int calls = random.nextInt(1 + options.workload.pipelineMax);
-        while (calls-- > 0 && session.waitingCount() < options.workload.pipelineMax) {
-            call(session);
+        while (calls-- > 0 && client.waitingCount() < options.workload.pipelineMax) {
+            call(client);
         }
         if (options.workload.cutOneIn > 0 && random.nextInt(options.workload.cutOneIn) == 0) {
-            world.cut(session);
+            world.cut(client);
         }
     }
 
-    private void call(Session session) {
-        SplittableRandom random = prng.stream(Decision.WORKLOAD, session.number(), session.nextCallNumber());
+    private void call(NodeClient client) {
+        SplittableRandom random = prng.stream(Decision.WORKLOAD, client.number(), client.nextCallNumber());
         long revision = world.answers.model().revision();
-        world.send(session, correlationId -> workload.next(correlationId, random, revision));
+        world.send(client, correlationId -> workload.next(correlationId, random, revision));
     }
 
     private void stopCleanly() {

@@ -1,4 +1,4 @@
-package io.stele.simulator.check;
+package io.stele.simulator.message;
 
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;

@@ -1,4 +1,4 @@
-package io.stele.simulator.check;
+package io.stele.simulator.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.stele.simulator.check;
+package io.stele.simulator.message;
 
 import java.util.Arrays;
 

@@ -1,4 +1,4 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
 import io.stele.index.KeyIndex;
 import io.stele.server.node.Node;
@@ -7,14 +7,23 @@ import io.stele.server.sim.SimHost;
 import io.stele.server.sim.SimThread;
 import io.stele.server.sim.Testbed;
 import io.stele.server.sim.Wiring;
+import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
+import io.stele.simulator.NodeLogs;
+import io.stele.simulator.NodeSettings;
+import io.stele.simulator.ObservedLink;
+import io.stele.simulator.Ports;
+import io.stele.simulator.SimTime;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Trace;
+import io.stele.simulator.Verdict;
+import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.check.ReplyCheck;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
-import io.stele.simulator.workload.Session;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.DiskFault;
@@ -45,7 +54,7 @@ public final class World {
 
     private static final long ROUND_NS = 1_000_000;
 
-    public final Timeline timeline;
+    public final Trace trace;
     public final Coverage coverage = new Coverage();
     final NodeSettings settings;
     final Ports ports;
@@ -54,7 +63,7 @@ public final class World {
     final CommittedPrefix prefix = new CommittedPrefix();
     public final ReplyCheck answers = new ReplyCheck(new ReferenceModel(), coverage);
     /** The first client verifies data; the others generate load. */
-    final List<Session> sessions = new ArrayList<>();
+    final List<NodeClient> clients = new ArrayList<>();
 
     Actor stepping = Actor.BOOT;
     Injection injection;
@@ -75,9 +84,9 @@ public final class World {
         NodeLogs.silence();
         this.settings = settings;
         this.ports = ports;
-        timeline = new Timeline(clock, listener);
+        trace = new Trace(clock, listener);
         for (int i = 0; i < clientCount; i++) {
-            sessions.add(new Session(i, answers, timeline));
+            clients.add(new NodeClient(i, answers, trace));
         }
     }
 
@@ -116,7 +125,7 @@ public final class World {
                 ? new Injection(this, Injection.Target.ANY, scheduledFaultCall - callsBefore, scheduledFault)
                 : new Injection(this, target, faultyCall, fault);
         host.disk().plan(injection);
-        timeline.log("boot " + bootNumber + " begins");
+        trace.log("boot " + bootNumber + " begins");
         host.limitClients(settings.clientInFlightMax, settings.clientQueueBytes);
         node = host.start(settings.tune(new NodeContext()).clock(clock).seed(bootNumber), wiring());
         applied = node.machine().appliedIndex();
@@ -129,11 +138,11 @@ public final class World {
         }
         appendedBeforeEnd = 0;
         logLength = node.log().lengthInBytes();
-        timeline.fold(node.log().lastIndex());
-        timeline.log("recovered: state of entry " + applied + ", log to "
+        trace.fold(node.log().lastIndex());
+        trace.log("recovered: state of entry " + applied + ", log to "
                 + node.log().lastIndex() + ", " + prefix.lastIndex() + " were applied before");
-        for (Session session : sessions) {
-            session.connect(host.connect());
+        for (NodeClient client : clients) {
+            client.connect(host.connect());
         }
     }
 
@@ -160,8 +169,8 @@ public final class World {
     int step(Actor actor) {
         stepCount++;
         stepping = actor;
-        timeline.step(stepCount);
-        timeline.fold(actor.name());
+        trace.step(stepCount);
+        trace.fold(actor.name());
         return switch (actor) {
             case NODE -> stepNode();
             case SYNC -> stepSync();
@@ -213,8 +222,8 @@ public final class World {
             }
         }
         if (now != applied) {
-            timeline.fold(now);
-            timeline.log("applied to " + now);
+            trace.fold(now);
+            trace.log("applied to " + now);
         }
         applied = now;
         noteStorage();
@@ -241,14 +250,14 @@ public final class World {
     }
 
     /** Sends a client's request and assigns its correlation ID. */
-    public Call send(Session session, LongFunction<Call> maker) {
+    public Call send(NodeClient client, LongFunction<Call> maker) {
         Call call = maker.apply(++lastCorrelationId);
-        session.send(call, prefix.lastIndex());
+        client.send(call, prefix.lastIndex());
         return call;
     }
 
-    public Call send(int client, RequestWriter request, String text) {
-        return send(sessions.get(client), id -> request.call(id, text));
+    public Call send(int clientNumber, RequestWriter request, String text) {
+        return send(clients.get(clientNumber), id -> request.call(id, text));
     }
     /** Sends requests that together read all of the node's data. Their replies are checked like any others. */
     void readEverything() {
@@ -259,10 +268,10 @@ public final class World {
     }
 
     /** Closes a client's connection and opens another. */
-    void cut(Session session) {
+    void cut(NodeClient client) {
         coverage.note(Sometimes.CLIENT_CUT);
-        session.cut();
-        session.connect(host.connect());
+        client.cut();
+        client.connect(host.connect());
     }
 
     /** Runs all actors in turn until the condition holds, which it must without faults. */
@@ -281,8 +290,8 @@ public final class World {
         step(Actor.NODE);
         step(Actor.SYNC);
         step(Actor.CHECKPOINT);
-        for (Session session : sessions) {
-            session.receive(Integer.MAX_VALUE);
+        for (NodeClient client : clients) {
+            client.receive(Integer.MAX_VALUE);
         }
     }
 
@@ -291,8 +300,8 @@ public final class World {
     }
 
     public boolean isQuiet() {
-        for (Session session : sessions) {
-            if (session.waitingCount() > 0) {
+        for (NodeClient client : clients) {
+            if (client.waitingCount() > 0) {
                 return false;
             }
         }
@@ -310,7 +319,7 @@ public final class World {
     /** Stops the node cleanly, which may write a checkpoint. */
     public void close() {
         coverage.note(Sometimes.CLEAN_STOP);
-        timeline.log("clean stop");
+        trace.log("clean stop");
         forget();
         host.stop();
     }
@@ -318,7 +327,7 @@ public final class World {
     /** The machine loses its power. */
     public void powerCut(long seed) {
         noteEnd();
-        timeline.log("power cut");
+        trace.log("power cut");
         forget();
         host.cutPower(seed);
         ports.afterCrash(host.disk());
@@ -328,7 +337,7 @@ public final class World {
     public void kill() {
         noteEnd();
         coverage.note(Sometimes.PROCESS_KILLED);
-        timeline.log("killed");
+        trace.log("killed");
         forget();
         host.kill();
     }
@@ -365,8 +374,8 @@ public final class World {
     private void forget() {
         node = null;
         rootPublished = false;
-        for (Session session : sessions) {
-            session.lose();
+        for (NodeClient client : clients) {
+            client.lose();
         }
     }
 
@@ -374,7 +383,7 @@ public final class World {
     public Verdict verdict(String name, Violation violation) {
         answers.noteLost();
         coverage.run(clock.nanoTime());
-        return new Verdict(name, violation, timeline.hash(), coverage);
+        return new Verdict(name, violation, trace.hash(), coverage);
     }
 
     public long revision() {

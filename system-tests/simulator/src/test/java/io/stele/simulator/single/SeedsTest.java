@@ -1,9 +1,12 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.simulator.Coverage;
 import io.stele.simulator.Coverage.Total;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
 /** How a process of the single node ends, or which fault it meets first. */
 enum ProcessFault {

@@ -1,7 +1,7 @@
-package io.stele.simulator.check;
+package io.stele.simulator.message;
 
-import static io.stele.simulator.check.Messages.bytes;
-import static io.stele.simulator.check.Messages.decode;
+import static io.stele.simulator.message.Messages.bytes;
+import static io.stele.simulator.message.Messages.decode;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.transport.ApiError;

@@ -1,5 +1,8 @@
-package io.stele.simulator;
+package io.stele.simulator.single;
 
+import io.stele.simulator.Decision;
+import io.stele.simulator.NodeSettings;
+import io.stele.simulator.Prng;
 import io.stele.simulator.workload.WorkloadOptions;
 import java.util.EnumMap;
 import java.util.SplittableRandom;

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 
 /** The events of a run. They are hashed into one number, to compare two runs of a seed, and optionally printed. */
-public final class Timeline {
+public final class Trace {
     private static final long PRIME = 0x100000001B3L;
 
     private final NanoClock clock;
@@ -14,7 +14,7 @@ public final class Timeline {
     private long step;
 
     /** @param listener receives readable lines; may be null */
-    public Timeline(NanoClock clock, Consumer<String> listener) {
+    public Trace(NanoClock clock, Consumer<String> listener) {
         this.clock = clock;
         this.listener = listener;
     }

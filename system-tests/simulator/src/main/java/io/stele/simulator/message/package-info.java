@@ -1,0 +1,2 @@
+/** Decodes replies and events into the forms that the reference model and the checks compare. */
+package io.stele.simulator.message;
