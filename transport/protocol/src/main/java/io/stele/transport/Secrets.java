@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public final class Secrets {
     private static final String REDACTED = "[redacted]";
 
-    /** A shorter value would also match ordinary words, and be given away by their absence. */
+    /** A shorter secret would also match ordinary words, and a reader could infer it from the words that are masked. */
     private static final int LENGTH_MIN = 8;
 
     /** The name of a variable or flag that takes a secret, in capitals and with underscores. */
@@ -29,7 +29,8 @@ public final class Secrets {
             "\\beyJ[\\w-]{8,}+\\.[\\w-]*+(\\.[\\w-]*+)?", // a JWT
             "stele1_[\\w-]{40,}+", // a join token
             "(?<=(?i:Signature|Security-Token)=)[^\\s&'\",]++", // a signed URL
-            // Base64 of a key file, as in a Kubernetes secret, or a session token. Paths have dots or dashes sooner.
+            // Base64 of a key file, as in a Kubernetes secret, or a session token. A path has a dot or a dash within
+            // that length.
             "(?<![A-Za-z0-9+/])(?=[a-z0-9+/]*+[A-Z])(?=[A-Z0-9+/]*+[a-z])[A-Za-z0-9+/]{100,}+={0,2}"));
 
     /**

@@ -459,7 +459,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 || passToNode(sender, lastReadNs, view, length);
     }
 
-    /** The node answers no probe, so one waits here until the client has read earlier replies. */
+    /** Only the I/O thread answers probes. If the client's replies are backed up, the probe waits here. */
     private boolean isProbeWithoutRoom() {
         return RequestFrame.templateId(view, 0) == ProbeRequestDecoder.TEMPLATE_ID
                 && !readerOutput.hasCapacity()
@@ -614,7 +614,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         try {
             readerOutput.append(frame, length);
         } catch (RuntimeException | Error e) {
-            channel.close(); // its client would wait for the lost reply
+            channel.close(); // otherwise the client would wait for the lost reply
             throw e;
         }
     }

@@ -48,8 +48,8 @@ public interface ClientLink extends AutoCloseable {
     }
 
     /**
-     * Queues a frame that lacks values, which the link copies and closes. After false they are still the caller's, and
-     * it fills the frame itself.
+     * Queues a frame with gaps for its long values. The link copies the values in, and closes them. After false the
+     * caller still owns them, and must fill the gaps itself.
      */
     default boolean trySend(long connectionId, DirectBuffer frame, int length, LentValues values) {
         return false;
@@ -60,7 +60,10 @@ public interface ClientLink extends AutoCloseable {
         return SharedPool.onHeap(1024 * 1024);
     }
 
-    /** Whether the connection's thread must first write the shared bytes that it has. It then wakes the node. */
+    /**
+     * Whether the connection's thread has too many shared bytes to write to accept more. It wakes the node when it has
+     * written them.
+     */
     default boolean isPacing(long connectionId) {
         return false;
     }

@@ -27,10 +27,12 @@ public final class ClientLinkContext {
     /** The metrics ports have their own limit too, because they need no credentials. */
     static final int METRICS_CONNECTIONS_MAX = 128;
 
-    /** The ring for requests to the node, which is always resident. It takes those of up to an eighth of this. */
+    /**
+     * The ring for requests to the node, which is always resident. It holds requests of up to an eighth of this length.
+     */
     static final int RING_CAPACITY = 2 * 1024 * 1024;
 
-    /** The longer requests that may wait for the node. */
+    /** The limit on the bytes of longer requests, which wait for the node outside the ring. */
     static final int LONG_FRAME_BYTES_MAX = 14 * 1024 * 1024;
 
     final Map<SocketAddress, EarlySocket> earlySockets = new HashMap<>();

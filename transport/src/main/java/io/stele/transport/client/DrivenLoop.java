@@ -13,7 +13,7 @@ final class DrivenLoop {
 
     private final ManualIoEventLoop loop;
 
-    /** A poll may run the task of a wake-up after the duty cycle has looked for the work that it announces. */
+    /** Remembers a wake-up, because a poll may consume its task after the duty cycle has already checked for work. */
     private boolean isWoken;
 
     private final Runnable wakeTask = this::onWake;

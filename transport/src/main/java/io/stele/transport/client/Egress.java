@@ -14,11 +14,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The node's end of one connection. The replies of a duty cycle are framed into one pooled off-heap buffer, which is
- * handed to the network thread as it is. A reply is thus copied once, and a batch costs one write. {@link SharedBytes}
- * are not copied.
+ * The node's end of one connection. It passes reply frames to the network thread in three ways:
  *
- * <p>Used by the node thread, except where a field says otherwise.
+ * <ul>
+ *   <li>The plain frames of a duty cycle are copied into one pooled off-heap buffer, which is handed over as it is. So
+ *       a reply is copied once, and a batch costs one write.
+ *   <li>A frame that ends in {@link SharedBytes}, such as watch events, is the last one of its buffer. The shared bytes
+ *       follow that buffer without a copy.
+ *   <li>A frame with {@link LentValues} has a buffer of its own. The network thread copies its values from the store.
+ * </ul>
+ *
+ * <p>The node thread owns this object. The network thread uses only {@link #flushed}, {@link #takeRefused}, {@link
+ * #replyCount} and {@link #isBroken}.
  */
 final class Egress {
     /**
@@ -42,7 +49,7 @@ final class Egress {
     private long acceptedBytes;
     private int lastLength = BUFFER_LENGTH_MIN;
     private boolean isDirty;
-    /** Whether a frame was lost, so that no later one may be sent. For the network thread. */
+    /** Whether a frame was lost, so that no later one may be sent. */
     boolean isBroken;
 
     Egress(Recipient connection, ByteBufAllocator allocator) {
@@ -59,7 +66,7 @@ final class Egress {
         return acceptedBytes - flushedBytes.get();
     }
 
-    /** Requests that got their last reply; read by the network thread. */
+    /** The number of requests whose last reply frame was accepted. */
     long replyCount() {
         return replies.get();
     }
@@ -80,7 +87,7 @@ final class Egress {
     /** Appends one frame, which continues in {@code tail} unless that is null. The caller has checked the limits. */
     int append(DirectBuffer reply, int offset, int length, SharedBytes tail, UnsafeBuffer view) {
         ReplyQueue outbox = connection.loop().outbox();
-        if (tail != null && !outbox.hasCapacity(2)) { // for a full buffer, and for the one that the tail follows
+        if (tail != null && !outbox.hasCapacity(2)) { // the current buffer may be full, and need a second one
             return SendResult.BACK_PRESSURED;
         }
         int framed = FrameDescriptor.LENGTH_LENGTH + length;
@@ -118,7 +125,7 @@ final class Egress {
         return SendResult.QUEUED;
     }
 
-    /** Hands over a frame that lacks values, without the room for them. Returns false if the outbox is full. */
+    /** Hands over a frame whose values the network thread fills in. Returns false if the reply queue is full. */
     boolean appendLent(DirectBuffer reply, int length, LentValues values, UnsafeBuffer view) {
         ReplyQueue outbox = connection.loop().outbox();
         if (!outbox.hasCapacity(2) || (out != null && !outbox.offer(connection, out, null))) {
@@ -147,7 +154,7 @@ final class Egress {
         return first;
     }
 
-    /** Hands the buffered frames to the network thread. Returns false if its outbox is full. */
+    /** Hands the buffered frames to the network thread. Returns false if the reply queue is full. */
     boolean handOver() {
         if (out != null) {
             int length = out.readableBytes();

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The node packs a frame without its {@link LentValues}, and one network thread's instance makes it whole. */
+/** The node packs a frame without its {@link LentValues}. Each network thread has an instance that copies them in. */
 final class LentFrames {
     /** Enough for a slice, unless it ends with a very long value. */
     private static final int REUSED_CAPACITY = 256 * 1024;

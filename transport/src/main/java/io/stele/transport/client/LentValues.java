@@ -3,8 +3,9 @@ package io.stele.transport.client;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The values that a frame lacks, which the connection's I/O thread copies from the store. The store reuses no space
- * until they are closed, so they are copied when the thread gets them, and not when the client reads.
+ * The long values that the node leaves out of a frame, for the connection's I/O thread to copy from the store. The
+ * store reuses no space until they are closed. So the thread copies them at once, without waiting for the client to
+ * read.
  */
 public interface LentValues extends AutoCloseable {
     /** Why a connection is closed after {@link #copyTo} has failed. */
@@ -19,7 +20,7 @@ public interface LentValues extends AutoCloseable {
 
     /**
      * Fills the values into the frame, and verifies them. After false, neither this frame nor a later one may reach the
-     * client, which would not notice the hole. The store itself reports damage to the node.
+     * client, which would not notice that one is missing. The store itself reports damage to the node.
      */
     boolean copyTo(MutableDirectBuffer buffer, int frameOffset);
 

@@ -13,7 +13,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * An in-process connection to the node. The node treats it like a socket, with the same limits and the same back
  * pressure for unread replies.
  *
- * <p>One network thread owns it, except for {@link Egress}, which the node thread owns.
+ * <p>One network thread owns it, except for {@link Egress}, which the node thread owns. The handler may pause, unpause
+ * or close the connection while it gets a reply. Such a call only sets a flag, and the delivery loop that is already
+ * running acts on it.
  */
 public final class LocalConnection implements Recipient, IoReader.Client {
     /** Longer replies arrive in several frames. */
@@ -24,12 +26,12 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     private final LocalHandler handler;
     private final Egress egress;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
-    /** Replies that are not delivered yet, because delivery is paused or another one is in progress. */
+    /** Buffers of replies that the handler has yet to get, because delivery is paused or the handler is running. */
     private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
 
     private final ArrayDeque<Tail> tails = new ArrayDeque<>();
 
-    /** By correlation ID, until the last frame of the reply. The node's thread reads it. */
+    /** The flow control of each paced reply by correlation ID, until its last frame. The node thread reads it. */
     private final ConcurrentHashMap<Long, ReplyPace> paces = new ConcurrentHashMap<>();
 
     private long id;
@@ -39,7 +41,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
     private boolean isClosed;
     private Runnable whenWritable;
 
-    /** The rest of a received buffer's last frame. */
+    /** The shared bytes that complete the last frame of the buffer {@code after}. */
     private record Tail(ByteBuf after, SharedBytes bytes) {}
 
     LocalConnection(NettyClientLink link, NetworkLoop loop, LocalHandler handler) {
@@ -102,7 +104,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         return isClosed || enqueue(caller, receivedNs, frame, 0, length, Ingress.NO_TAIL);
     }
 
-    /** Only the node cuts a reply to a client's flow-control credit. */
+    /** A reply that must fit a client's flow-control credit is left to the node, because only the node can split it. */
     @Override
     public boolean canReply(long correlationId, int length) {
         ReplyPace pace = paces.isEmpty() ? null : paces.get(correlationId);
@@ -114,12 +116,14 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         handler.onReply(frame, 0, length);
     }
 
-    /** Wakes the node for what was sent, once this thread has read all sockets that are ready. */
+    /** Wakes the node to handle the sent requests. The wake-up waits until this thread has read all ready sockets. */
     public void flush() {
         loop.announceLater();
     }
 
-    /** Paces the reply to a request. Call it before the request is sent, and {@link #unpace} if it is not. */
+    /**
+     * Puts a request's reply under flow control. Call it before the send, and call {@link #unpace} if the send fails.
+     */
     public void pace(long correlationId, ReplyPace pace) {
         paces.put(correlationId, pace);
     }
@@ -135,7 +139,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         link.context().localWakeup.run();
     }
 
-    /** Has the node end a paced reply, now or when it begins. */
+    /** Tells the node to end a paced reply, also one that it has not begun yet. */
     public void cancel(ReplyPace pace) {
         pace.cancel();
         link.context().localWakeup.run();
@@ -145,7 +149,10 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         return paces.get(correlationId);
     }
 
-    /** Stops the delivery of replies, so that the node's queue for this connection fills. The last one stays in it. */
+    /**
+     * Stops the delivery of replies, which applies back pressure to the node. The buffer of the last delivered reply
+     * stays charged to this connection meanwhile.
+     */
     public void pause() {
         isPaused = true;
     }
@@ -169,7 +176,7 @@ public final class LocalConnection implements Recipient, IoReader.Client {
         }
     }
 
-    /** Whether its queue holds bytes while the node waits for their memory. */
+    /** Whether undelivered replies of this connection hold memory that the node needs for other clients. */
     public boolean blocksOthers() {
         return (!tails.isEmpty() && link.sharedPool().isExhausted())
                 || (!received.isEmpty() && link.isLongReplyWaiting());

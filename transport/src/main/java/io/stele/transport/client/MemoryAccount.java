@@ -32,7 +32,7 @@ public sealed class MemoryAccount permits MemoryBudget.Account {
         return total;
     }
 
-    /** Adds bytes unless the account is full. So any length fits an empty account. */
+    /** Adds bytes unless the account is full. An empty account therefore accepts any length. */
     public boolean tryAdd(long length) {
         if (isFull()) {
             return false;
@@ -55,12 +55,12 @@ public sealed class MemoryAccount permits MemoryBudget.Account {
         return shareBytes;
     }
 
-    /** The share, and the part of the reserve that work which could wait may borrow. */
+    /** The limit at which the account is full: its share, plus the part of the reserve that it may still borrow. */
     public long limitBytes() {
         return limitBytes;
     }
 
-    /** Whether work that can wait has to. */
+    /** Whether the account is at its limit, so that its user should apply back pressure. */
     public boolean isFull() {
         return bytes() >= limitBytes || isOverdrawn();
     }

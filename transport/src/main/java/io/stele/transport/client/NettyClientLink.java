@@ -204,8 +204,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     /**
-     * Takes over a connection from its {@link TlsHandshake}. A client's moves to the loop that serves plaintext ones,
-     * so that a request crosses no more threads than without TLS. A peer's stays, and works while the node is busy.
+     * Takes over a connection from its {@link TlsHandshake}. A client connection moves to the loop that serves
+     * plaintext connections, so that a request crosses no more threads than without TLS. A peer connection stays on the
+     * handshake thread, so that it works while the node is busy.
      */
     void serve(ListenPoint point, Channel channel) {
         if (point.isPeerPort()) {
@@ -398,7 +399,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return isQueueShort;
     }
 
-    /** Whether {@link #hasMemoryForLongReply} has said no, and still would. Thread-safe. */
+    /** Whether {@link #hasMemoryForLongReply} has returned false, and the memory is still lacking. Thread-safe. */
     boolean isLongReplyWaiting() {
         return isLongReplyWaiting;
     }

@@ -26,7 +26,10 @@ final class NetworkLoop implements Runnable {
     private static final int OUTBOX_CAPACITY = 8 * 1024;
     private static final long SWEEP_INTERVAL_MAX_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** The long shared bytes that the thread is given to write before it turns to its sockets again. */
+    /**
+     * The node gives the thread at most this many long shared bytes at a time, so that it also gets to read its
+     * sockets.
+     */
     private static final int PACED_BYTES_MAX = 1024 * 1024;
 
     /** Shorter shared bytes are not paced, because deferring them would cost as much as writing them. */

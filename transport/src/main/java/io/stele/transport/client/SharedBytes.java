@@ -48,7 +48,7 @@ public final class SharedBytes {
         return view.capacity();
     }
 
-    /** Stands for this instance, without keeping it on the heap. */
+    /** A key that identifies this instance, and does not keep it from being garbage collected. */
     public Object identity() {
         return identity;
     }
@@ -82,7 +82,7 @@ public final class SharedBytes {
         return bytes.retainedSlice(offset, length);
     }
 
-    /** Whether no connection holds it, provided that the pool does. */
+    /** Whether the pool holds the only reference. Valid only while the pool holds one. */
     boolean isIdle() {
         return references.get() == 1;
     }

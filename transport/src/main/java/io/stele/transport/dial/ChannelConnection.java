@@ -127,7 +127,8 @@ final class ChannelConnection implements ServerConnection, Runnable {
         handler.onSending(System.nanoTime());
         int count = 0;
         try {
-            // What arrives meanwhile has a run of its own, so a busy caller cannot keep the thread from reading.
+            // Frames that are queued meanwhile wait for the next run, so a busy caller cannot keep the thread from
+            // reading.
             for (int left = queue.chunkCount(); left > 0 && channel.isWritable(); left -= WRITE_CHUNKS_MAX) {
                 count += write(Math.min(left, WRITE_CHUNKS_MAX));
             }

@@ -81,12 +81,15 @@ public final class AeronPeerLink implements PeerLink {
     private int streamsOpened;
 
     /**
-     * By destination, the number of an attempt that has opened no stream yet. It is reused, because the driver keeps
-     * one socket for each number.
+     * By destination, the socket number of a failed attempt to open streams. The next attempt reuses it, because the
+     * driver keeps one socket for each number.
      */
     private final Map<Destination, Integer> unusedAttempts = new HashMap<>();
 
-    /** Removed peers whose streams took unauthenticated bytes. Those streams may still exist if the peer returns. */
+    /**
+     * Removed peers whose streams have accepted unauthenticated bytes. Those streams may still exist if the peer
+     * returns.
+     */
     private final LongHashSet unauthenticatedPeers = new LongHashSet();
 
     private boolean isOwnUrlSecure;
@@ -366,7 +369,7 @@ public final class AeronPeerLink implements PeerLink {
 
     private void onPiece(DirectBuffer buffer, int offset, int length, Header header) {
         if (failure != null) {
-            return; // after a handler's failure, frames are dropped as the network might
+            return; // after the handler has failed, further frames count as lost in the network
         }
         speaking = (Image) header.context();
         try {
@@ -392,8 +395,8 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     /**
-     * Sends the gate's own messages. A duplicate is notified by closing its stream, because frames addressed to the
-     * member do not reach it.
+     * Sends the gate's own messages. A duplicate process is told by closing its stream, because frames go to the
+     * member's address and so never reach it.
      */
     private final class GateOutlet implements FrameGate.Outlet {
         @Override

@@ -11,8 +11,8 @@ package io.stele.transport.peer;
  *   <li>The other process replies: the member has restarted, and the new boot ID is accepted.
  *   <li>There is no reply in {@value #TIMEOUT_MS} ms: the accepted process is gone, and a new boot ID is accepted. A
  *       boot ID that was accepted earlier must first send many frames in a row, because a single one may be a late
- *       frame of a dead process. It can still win, since a receiver that has just started may have accepted such a late
- *       frame.
+ *       frame of a dead process. It must be able to return, because a receiver that has just started may have replaced
+ *       it for such a late frame.
  * </ul>
  *
  * <p>Each challenge has its own number, so a late reply proves nothing. The caller supplies the time.

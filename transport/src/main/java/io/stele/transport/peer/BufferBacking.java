@@ -22,8 +22,8 @@ import org.agrona.CloseHelper;
  * </pre>
  *
  * <p>The two reserves are allocated in advance, because touching a missing page on a full file system stops the
- * process. They last a slow stream until the link notices that space is low and moves to the disk. A fast stream keeps
- * its whole ring, and so has no missing page after its first round.
+ * process. They are enough for a slow stream until the link notices that space is low, and moves its buffers to the
+ * disk. A fast stream keeps its whole ring, and so has no missing page after its first round.
  *
  * <p>Only the polling thread may use this class. It alone advances the positions, so the driver cannot begin to need a
  * page while that is being freed, even if the driver has a thread of its own.
@@ -34,7 +34,7 @@ final class BufferBacking {
 
     static final int RESERVE_BYTES = 256 * 1024;
 
-    /** Frames of more bytes than this, taken together, may reach beyond what is left of the reserve. */
+    /** The reserve is sure to cover frames of this many bytes in total. */
     static final int RESERVED_FRAME_BYTES = RESERVE_BYTES / 2;
 
     /** A multiple of every page size. */
@@ -50,7 +50,10 @@ final class BufferBacking {
         this.context = context;
     }
 
-    /** The peer has all bytes that lie a window before the last one sent. The rest may have to be sent, or resent. */
+    /**
+     * The peer has received all bytes that lie more than a window before the last one sent. Later bytes must stay in
+     * memory, to be sent or resent.
+     */
     void add(ExclusivePublication publication) {
         int termLength = publication.termBufferLength();
         add(

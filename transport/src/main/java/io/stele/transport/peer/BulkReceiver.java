@@ -15,9 +15,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The feedback for one {@link BulkSender}. It echoes pings with the count of bytes received, and reports each gap
- * once, when it appears. Aeron reports only a stream's first gap, and so would repair one per round trip. Used by the
- * driver's thread only.
+ * The receiver's feedback to one {@link BulkSender}. It echoes pings with the count of bytes received, and reports each
+ * gap once, when it appears. Aeron reports only a stream's first gap, and so would repair one per round trip. Used by
+ * the driver's thread only.
  */
 final class BulkReceiver {
     /** Sends a reply to a stream's sender; it may be lost. */
@@ -86,7 +86,10 @@ final class BulkReceiver {
         return isFirst;
     }
 
-    /** Follows the duty cycle of the ping, in which Aeron may still send a NAK for a gap that has just closed. */
+    /**
+     * Call after the duty cycle that received the ping. In that cycle Aeron may still send a NAK for a gap that has
+     * just closed, and the sender would resend that range again if the echo arrived first.
+     */
     void sendEcho(long nowNs) {
         long heldUs = Math.min(TimeUnit.NANOSECONDS.toMicros(nowNs - heldSinceNs), Integer.MAX_VALUE);
         echoView.putInt(LinkFrameDescriptor.HELD_OFFSET, (int) heldUs, LITTLE_ENDIAN);

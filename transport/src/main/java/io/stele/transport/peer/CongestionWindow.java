@@ -3,21 +3,21 @@ package io.stele.transport.peer;
 /**
  * How many bytes of one stream may be on the path, retransmissions included. The caller supplies the time.
  *
- * <p>As in Aeron's {@code CubicCongestionControl}, congestion takes a fifth off the window. That class takes every gap
- * for congestion, and so nearly stops under random loss. Here loss is congestion if the path has a standing queue, or
- * if it exceeds {@link #RANDOM_LOSS_MAX}, as at a policer or a very short queue.
+ * <p>As in Aeron's {@code CubicCongestionControl}, congestion takes a fifth off the window. That class treats every gap
+ * as congestion, and so nearly stops under random loss. Here loss is congestion if the path has a standing queue, or if
+ * it exceeds {@link #RANDOM_LOSS_MAX}, as at a policer or a very short queue.
  *
  * <p>Where pings and data overtake each other, one echo counts too many bytes and another too few. The surplus is
  * carried forward, so that reordering does not count as loss again and again.
  *
- * <p>The window grows only while it holds data back: by one datagram per round trip and, while nothing queues, by
- * {@link #GROWTH}. Until the first congestion it doubles instead.
+ * <p>The window grows only while it limits the sender: by one datagram per round trip and, while the path has no queue,
+ * also by {@link #GROWTH}. Until the first congestion it doubles instead.
  */
 final class CongestionWindow {
     /** Aeron's default window. */
     static final int BYTES_INITIAL = 128 * 1024;
 
-    /** Beyond the receiver's window, this one only raises the pace. */
+    /** A window larger than the receiver's puts no more bytes in flight, but lets the pacer send them faster. */
     static final int BYTES_MAX = 64 * PeerDriver.WINDOW_MAX;
 
     private static final int DATAGRAMS_MIN = 2;
@@ -26,7 +26,7 @@ final class CongestionWindow {
     private static final double GROWTH = 1.0 / 16;
     private static final double RANDOM_LOSS_MAX = 1.0 / 16;
 
-    /** Random loss may by chance run this far ahead of its share. */
+    /** Loss may exceed {@link #RANDOM_LOSS_MAX} by this many datagrams before it counts as congestion. */
     private static final int EXCESS_DATAGRAMS_MAX = 8;
 
     private final int datagramLength;
@@ -35,7 +35,7 @@ final class CongestionWindow {
     private double excessLoss;
     private long receivedBytes;
 
-    /** Bytes that echoes have counted beyond those sent between their pings, and that no later echo has missed. */
+    /** Bytes that overtook a ping, and so were counted too early. They offset the shortfall of the next echoes. */
     private long surplus;
 
     // The count of bytes sent: now, at the last echoed ping, when data was last held back, and at the last decrease.
@@ -57,7 +57,7 @@ final class CongestionWindow {
         return sent;
     }
 
-    /** So many of the bytes sent have arrived or are lost. */
+    /** The bytes sent before the last echoed ping. They have arrived or are lost, and so are no longer in flight. */
     long echoed() {
         return echoed;
     }
@@ -70,12 +70,14 @@ final class CongestionWindow {
         sent += length;
     }
 
-    /** The window, or the pace that follows from it, has held data back. */
+    /** The window or the pacer has delayed a packet. */
     void onLimited() {
         limitedAt = sent;
     }
 
-    /** Takes the counts of an echo. Returns false if it is out of order, or of no ping of this stream. */
+    /**
+     * Processes the counts of an echo. Returns false if the echo is out of order, or matches no ping of this stream.
+     */
     boolean onEcho(long sentBefore, long receivedBefore, long roundTripNs, long heldNs, long nowNs) {
         if (sentBefore <= echoed || sentBefore > sent || roundTripNs < 0) {
             return false;

@@ -10,10 +10,12 @@ import org.agrona.DirectBuffer;
  * Collects the packets that are due to one peer in one datagram. Used by the driver's thread only.
  *
  * <p>Every 100 ms, Aeron repeats the heartbeat of each idle stream and the status message of each incoming one. Such a
- * repeat only keeps the stream alive, so it waits for a datagram that leaves anyway. A packet with news never waits.
+ * repeat only keeps the stream alive, so it waits to share a datagram with other packets. Any other packet leaves at
+ * once.
  *
- * <p>A follower learns that its leader's process has ended when a datagram is refused. So after news, the wait counts
- * from that news, and a repeat leaves soon after the two members have stopped talking.
+ * <p>A follower learns that its leader's process has ended when the leader's host refuses a datagram. So the wait is
+ * also counted from the last datagram with new content. A repeat then leaves soon after the two members have stopped
+ * exchanging messages.
  */
 final class DatagramBundle {
     /** Longer than the interval of Raft's heartbeats, and shorter than that of the repeats. */
@@ -37,7 +39,7 @@ final class DatagramBundle {
 
     private int length;
 
-    /** Whether the last datagram had more than repeats, and when it left. */
+    /** Whether the last datagram held a packet that was no repeat, and when it left. */
     private boolean hasSentNews;
 
     private long newsNs;

@@ -35,7 +35,7 @@ final class DatagramFilter {
     private final SetupFlyweight setup = new SetupFlyweight();
     private final Int2ObjectHashMap<DatagramKeys> replyKeys = new Int2ObjectHashMap<>();
 
-    /** The streams whose latest packet was encrypted and no setup, each with the keys of that packet. */
+    /** The streams whose latest packet was encrypted and was not a setup frame, each with the keys of that packet. */
     private final Int2ObjectHashMap<SessionKeys> established = new Int2ObjectHashMap<>();
 
     private final ExpandableArrayBuffer plaintext = new ExpandableArrayBuffer();

@@ -22,7 +22,10 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 final class DatagramLayer {
     private static final int ABSENCES_MAX = 64; // a report that is dropped will recur
 
-    /** Aeron does not tell when its timers are due. The shortest that matters is a bundle's wait. */
+    /**
+     * Aeron does not expose when its timers are due. The shortest timer that matters is the wait of a {@link
+     * DatagramBundle}.
+     */
     private static final long SLEEP_NS_MAX = DatagramBundle.WAIT_NS_MAX;
 
     /** A full socket is tried again after this time. */
@@ -109,7 +112,7 @@ final class DatagramLayer {
         return sockets;
     }
 
-    /** Precedes the launch of each driver. */
+    /** Call before each launch of a driver. */
     void sockets(DriverSockets value) {
         sockets = value;
         dueNs = System.nanoTime();
@@ -192,7 +195,10 @@ final class DatagramLayer {
         return isBusy;
     }
 
-    /** Sets a deadline for the next duty cycle. Each cycle starts without one, so a waiting part repeats it. */
+    /**
+     * Sets a deadline for the next duty cycle. Each cycle clears the deadline, so a caller that still waits must set it
+     * again.
+     */
     void runWithin(long delayNs) {
         dueNs = cycleNs + Math.min(dueNs - cycleNs, delayNs);
     }

@@ -65,7 +65,10 @@ final class DatagramPeer {
         silentTicks.lazySet(0);
     }
 
-    /** Called by the polling thread. A pause of this process has no ticks, and so is not the peer's silence. */
+    /**
+     * Called by the polling thread. Silence is counted in ticks, so that a pause of this process is not blamed on the
+     * peer.
+     */
     void onTick() {
         silentTicks.incrementAndGet();
     }

@@ -7,10 +7,10 @@ import org.agrona.concurrent.AgentInvoker;
  * thread does that itself, or a {@link PeerThread} does it for the whole life of the driver.
  */
 interface DriverRunner extends AutoCloseable {
-    /** Precedes each poll of the streams. */
+    /** Call before each poll of the streams. */
     void poll();
 
-    /** Frames were offered, or were taken so that a window may have opened. */
+    /** Call after frames were offered, or were polled so that a sender's window may have opened. */
     void flush();
 
     /** Aeron's client waits for the answer to a command. */
@@ -32,7 +32,7 @@ interface DriverRunner extends AutoCloseable {
             if (sockets.await(0) || layer.sleepNs() <= 0) {
                 layer.run(driver);
             }
-            layer.takeHasNews(); // the caller is about to look
+            layer.takeHasNews(); // no wake-up is needed, since the caller polls next
         }
 
         @Override

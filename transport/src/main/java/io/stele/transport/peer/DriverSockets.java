@@ -22,7 +22,7 @@ final class DriverSockets implements AutoCloseable {
         private Runnable endWatch;
         private long emptyNs = System.nanoTime();
 
-        /** When a read last found nothing. The datagram that was read since may have waited from then on. */
+        /** When a read last found nothing. A datagram that was read later may have been waiting since that time. */
         long emptyNs() {
             return emptyNs;
         }
@@ -38,7 +38,7 @@ final class DriverSockets implements AutoCloseable {
             }
         }
 
-        /** Precedes the closing of the channel. Closing the driver closes every endpoint a second time. */
+        /** Call before closing the channel. Closing the driver closes every endpoint a second time. */
         void end() {
             if (endWatch != null) {
                 endWatch.run();

@@ -137,7 +137,7 @@ final class FrameAuthenticator {
         return null;
     }
 
-    /** A numbered piece is authentic if every datagram of its sender's streams was. */
+    /** A numbered piece has no tag. It is accepted only if all datagrams of its sender's streams were authenticated. */
     private boolean unwrap(long sender, PeerKeys peer, SessionKeys keys) {
         view.wrap(copy, HEADER_LENGTH, copy.capacity() - HEADER_LENGTH);
         return keys.own().acceptsEncryptedDatagrams() && isStreamOf.test(sender) && !peer.hasUnauthenticatedBytes();

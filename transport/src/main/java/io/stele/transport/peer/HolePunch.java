@@ -21,9 +21,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * UDP hole punching, for a member whose firewall admits only replies. A peer that receives the member's streams, and
- * gets no answer to its own, names its sending socket in a reply. The member sends a datagram there from its peer
- * port, and the firewall then takes the peer's datagrams for replies.
+ * UDP hole punching, for a member whose firewall admits only replies. If a peer receives the member's streams but gets
+ * no answer to its own, it tells the member the address of its sending socket. The member sends a datagram there from
+ * its peer port, and the firewall then treats the peer's datagrams as replies.
  *
  * <p>The peer still sends only to the member's address, so a duplicate elsewhere gains nothing. The peer drops the
  * datagram, which therefore needs no tag. It is shorter than its request and is never answered.

@@ -27,10 +27,13 @@ final class IncomingStreams implements FragmentHandler {
     /** Part of the wire protocol. A sender that reads it opens a new stream; an older one waits for the timeout. */
     static final String RESET = "stream reset";
 
-    /** The longest message of 32 streams. */
+    /** Enough for 32 streams that each assemble a message of the maximum length. */
     static final int ASSEMBLY_BYTES_MAX = 16 * 1024 * 1024;
 
-    /** Three seconds, in which a lost datagram has been requested many times. A process pause has no ticks. */
+    /**
+     * Three seconds, in which a lost datagram has been requested many times. It is counted in ticks, so that a pause of
+     * this process does not count.
+     */
     static final int STALLED_TICKS_MAX = 30;
 
     private final FragmentHandler pieces;

@@ -53,7 +53,8 @@ final class KeyRenewal {
 
     /** Does not wait for the streams: authenticated ones cannot connect before there are keys. */
     void onTick(long nowNs) {
-        boolean isDialling = task.isRunning(); // read first: a task that has ended has added its keys
+        // Read before the keys, because a finished task has already added its own.
+        boolean isDialling = task.isRunning();
         keys.update(nowNs);
         keys.onConnection(route.isConnected(), nowNs);
         isRenewing &= wasConnected || !route.isConnected(); // the peer has come up: no more backoff

@@ -17,14 +17,14 @@ final class NakTimer implements FeedbackDelayGenerator {
         return 0;
     }
 
-    /** Aeron asks whenever it has prepared a NAK, which its next duty cycle sends. */
+    /** Aeron calls this whenever it has prepared a NAK, and sends that NAK in its next duty cycle. */
     @Override
     public long retryDelayNs() {
         hasNak = true;
         return REPEAT_NS;
     }
 
-    /** Follows a duty cycle. Returns the time from its start to the next one that a gap needs. */
+    /** Call after a duty cycle. Returns the time from its start until the next cycle is due for a NAK. */
     long endCycle(long cycleNs) {
         if (hasNak) {
             hasNak = false;

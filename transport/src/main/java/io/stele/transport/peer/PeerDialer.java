@@ -28,7 +28,7 @@ public final class PeerDialer {
     private final InetAddress localAddress;
     private final SourceAddresses sources;
 
-    /** The hosts that last accepted a connection from the routing table's source, and none from the chosen one. */
+    /** The hosts that could last be reached only from the routing table's source address, not from the chosen one. */
     private final Set<InetAddress> fallbacks = ConcurrentHashMap.newKeySet();
 
     /** For a caller that is no member. {@code tls} is null without a certificate. */
@@ -57,7 +57,7 @@ public final class PeerDialer {
                 .orElse(null);
     }
 
-    /** The member list has this member at these URLs. */
+    /** Sets the URLs that the member list has for this member. */
     void onListed(List<PeerAddress> urls) {
         sources.onListed(urls);
     }

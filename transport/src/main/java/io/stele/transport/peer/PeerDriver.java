@@ -257,7 +257,7 @@ final class PeerDriver implements AutoCloseable {
         return runner;
     }
 
-    /** Precedes each poll of the streams, and returns the work count of Aeron's client. */
+    /** Call before each poll of the streams. Returns the work count of Aeron's client. */
     int poll() {
         runner.poll();
         return aeron.conductorAgentInvoker().invoke();

@@ -23,8 +23,8 @@ public interface PeerHandler {
     default void onPeerStopped(long memberId) {}
 
     /**
-     * This process has replied to a member's challenge. If it has just started, that member has dropped its earlier
-     * frames.
+     * This process has replied to a member's challenge. If this process has just started, that member has dropped the
+     * frames that it sent before.
      */
     default void onChallenged(long memberId) {}
 

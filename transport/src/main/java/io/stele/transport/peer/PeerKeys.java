@@ -79,7 +79,7 @@ final class PeerKeys {
     private boolean isUnanswered;
     private long unauthenticatedUntilNs;
 
-    /** The sessions and those that were added, newest first. */
+    /** The installed keys and those that wait to be installed, newest first. */
     private volatile SessionKeys[] valid = {};
 
     private volatile boolean offersDatagramAuthentication;
@@ -186,7 +186,9 @@ final class PeerKeys {
         return offersDatagramAuthentication && !allowsUnauthenticatedDatagrams && !hasUnauthenticatedBytes;
     }
 
-    /** A peer that is not connected may have restarted without keys, and a firewall may keep it from dialling. */
+    /**
+     * This member dials a disconnected peer, which may have restarted without keys behind a firewall that blocks it.
+     */
     void onConnection(boolean isConnected, long nowNs) {
         isUnanswered = !isConnected && hasNoKeysNewerThan(UNKNOWN_KEY_PATIENCE_NS, nowNs);
     }

@@ -47,7 +47,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
 
     private static final int REPLY_STREAM_OFFSET = 12;
 
-    /** Far more than the live streams. At the limit all are forgotten, which a sender takes for one loss. */
+    /** Far more than the live streams. At the limit all are forgotten, which each sender sees as one loss event. */
     private static final int BULK_RECEIVERS_MAX = 1024;
 
     private final Map<Integer, DatagramChannel> wildcards;
@@ -212,7 +212,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         return sendReply(buffer, streamKind, sessionId, destination) ? length : 0;
     }
 
-    /** For each socket that gets no answer from the sender of an URGENT stream. */
+    /** Asks the sender of an URGENT stream to punch a hole for each local socket that gets no answer from it. */
     private void requestHolePunches(int sessionId, InetSocketAddress destination) {
         DatagramPeer peer = layer.senderOf(StreamKind.URGENT, sessionId);
         for (int i = 0; peer != null && i < layer.senders().size(); i++) {

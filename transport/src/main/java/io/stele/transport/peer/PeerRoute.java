@@ -26,7 +26,10 @@ final class PeerRoute {
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long SEARCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Searches that must find TCP open before UDP is blamed: a starting member opens its TCP port first. */
+    /**
+     * The log blames UDP only after so many checks have found TCP open, since a starting member opens its TCP port
+     * first.
+     */
     private static final int OPEN_COUNT_MIN = 3;
 
     /** The driver logs each failed attempt, and its log has limited space. */

@@ -31,8 +31,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 /**
  * The socket for the streams to one peer, whose member ID is the channel's alias. Runs on the driver's thread.
  *
- * <p>Datagrams are authenticated with the keys of the process that replies here. While none does, the peer may have
- * restarted, so each process that has exchanged keys since gets a copy that it can verify.
+ * <p>Datagrams are authenticated with the keys of the process that replies here. While no process replies, the peer may
+ * have restarted. Each process that has exchanged keys since then gets a copy that it can verify.
  *
  * <p>Once its streams may hold unencrypted frames, the socket sends only encrypted datagrams, for as long as it exists.
  *
@@ -56,7 +56,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
     private final List<NetworkPublication> publications = new ArrayList<>();
 
-    /** Aeron hands it over only with a status message that it has read itself. */
+    /** Null until Aeron has passed it to {@link #onStatusMessage}, which is the only way to get it. */
     private DriverConductorProxy conductor;
 
     private boolean hasSent;
@@ -102,7 +102,10 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         }
     }
 
-    /** Follows a duty cycle, which sends one datagram of each stream, and sends the rest. False if some remain. */
+    /**
+     * Aeron's duty cycle sends one datagram of each stream. Call this afterwards to send the rest; false if some
+     * remain.
+     */
     boolean drain() {
         boolean isDrained = true;
         if (bulk != null) {
@@ -111,7 +114,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         for (int i = 0; hasSent && i < publications.size(); i++) {
             isDrained &= PublicationSender.drain(publications.get(i), clock.nanoTime());
         }
-        if (bulk != null && !isSilent()) { // a silent peer may return as a release that refuses pings
+        if (bulk != null && !isSilent()) { // a silent peer may restart with an older release, which refuses pings
             layer.runWithin(bulk.endCycle(System.nanoTime()));
         }
         hasSent = false;
@@ -226,7 +229,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private void sendCopies(ByteBuffer buffer, int at, int length, SessionKeys used, boolean isEncrypted) {
         for (SessionKeys keys : peer.keys().valid()) {
             if (keys.equals(used) && keys.peer().bootId() == replierBootId) {
-                break; // older keys are those of its predecessors, and it would reject them as forged
+                break; // older keys belong to the peer's earlier processes, and it would reject them as forged
             }
             if (keys.datagrams() != null
                     && !keys.equals(used)

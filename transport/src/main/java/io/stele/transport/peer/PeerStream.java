@@ -79,7 +79,9 @@ final class PeerStream {
                 - EncryptedFrameDescriptor.OVERHEAD;
     }
 
-    /** Starts to encrypt datagrams. A socket cannot stop that, so a peer that needs it to stop gets a new stream. */
+    /**
+     * Starts to encrypt datagrams. A socket never returns to plaintext, so a peer that needs that gets a new stream.
+     */
     void updateEncryption() {
         if (publication == null) {
             return;

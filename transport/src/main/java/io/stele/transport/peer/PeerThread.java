@@ -10,8 +10,8 @@ import org.agrona.concurrent.AgentInvoker;
  * Runs the media driver beside the polling thread: it makes the system calls, and encrypts and decrypts the datagrams.
  * It sleeps until a socket is readable, the polling thread has work for it, or the driver's deadline has come.
  *
- * <p>No wake-up is lost: each side writes its own flag before it reads the other's, and a flag is cleared before the
- * work that it announces is looked for.
+ * <p>No wake-up is lost: each side writes its own flag before it reads the other's, and it clears a flag before it
+ * checks for the work that the flag announces.
  */
 final class PeerThread implements DriverRunner {
     static final String NAME = "stele-peers";
@@ -48,7 +48,7 @@ final class PeerThread implements DriverRunner {
         return runner;
     }
 
-    /** Throws what has ended the thread. */
+    /** Rethrows the failure that has ended the thread, if any. */
     @Override
     public void poll() {
         if (failure != null) {

@@ -2,9 +2,9 @@ package io.stele.transport.peer;
 
 import java.util.concurrent.TimeUnit;
 
-/** Tells from a path's round trips whether it has a queue. The target and the interval are those of CoDel. */
+/** Detects from round-trip times whether packets queue on a path. The target and the interval are those of CoDel. */
 final class QueueDelay {
-    /** Less delay than this is no sign of a queue. */
+    /** A shorter extra delay does not count as queueing. */
     static final long TARGET_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -12,7 +12,7 @@ final class QueueDelay {
     /** Fewer late samples in a row may be jitter. */
     private static final int LATE_COUNT_MIN = 4;
 
-    /** The route may have changed after this time. */
+    /** The base round trip is measured again after this time, because the route may have changed. */
     private static final long BASE_AGE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private boolean hasSample;
@@ -23,7 +23,8 @@ final class QueueDelay {
     private long lateSinceNs;
 
     /**
-     * @param heldNs the part that may have passed in the two hosts: a busy member is no reason to send less
+     * @param heldNs the time that the two hosts may have added, which is subtracted so that a busy member does not look
+     *     like a congested path
      * @param isLoaded whether the stream itself may fill a queue, so that a longer sample cannot be the new base
      */
     void add(long roundTripNs, long heldNs, boolean isLoaded, long nowNs) {
@@ -47,7 +48,7 @@ final class QueueDelay {
         return baseNs;
     }
 
-    /** Whether the latest sample has waited on the path. Longer paths vary more. */
+    /** Whether the latest round trip shows queueing. The margin grows with the base, since longer paths vary more. */
     boolean isLate() {
         return latestNs - baseNs > Math.max(TARGET_NS, baseNs / 8);
     }

@@ -16,7 +16,9 @@ final class RefusalLog implements FrameGate.RefusalListener {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PERSISTENT_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A longer pause ends a series. Members send to each other more often than this. */
+    /**
+     * After a longer pause, a reason no longer counts as persistent. Members send to each other more often than this.
+     */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
 
     private record Source(String label, Map<PeerRefusal, Series> series) {}

@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * a range that was resent is queued again only after the echo of a later ping, when that copy has left the path.
  */
 final class Retransmissions {
-    /** More than a full window has gaps. The receiver repeats a NAK that is dropped at this limit. */
+    /** This exceeds the number of gaps in a full window. The receiver repeats a NAK that is dropped at this limit. */
     static final int RANGES_MAX = 2048;
 
     private static final long WAITING = Long.MAX_VALUE;

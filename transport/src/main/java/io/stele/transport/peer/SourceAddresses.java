@@ -81,7 +81,7 @@ final class SourceAddresses {
         } catch (IOException e) { // policy routing may have a route only for the member's own address
             return candidates.get(0);
         }
-        // Peers may resolve a name differently, and have no route to the network that it means here.
+        // Peers may resolve the name to another address, and have no route to the one that it has on this host.
         return own.stream()
                 .filter(ip -> literals.contains(ip) || listened.contains(ip))
                 .findFirst()

@@ -10,8 +10,8 @@ import java.nio.channels.ServerSocketChannel;
 import org.agrona.CloseHelper;
 
 /**
- * A TCP socket that listens before Netty is loaded. Clients wait in its backlog until the server accepts them. Refused,
- * a gRPC client would back off for a second or more.
+ * A TCP socket that listens before Netty is loaded. Clients wait in its backlog until the server accepts them. If it
+ * were refused, a gRPC client would back off for a second or more.
  */
 public final class EarlySocket implements AutoCloseable {
     private final int descriptor;
