@@ -15,8 +15,9 @@ import org.agrona.concurrent.AtomicBuffer;
  *   +-------+-------------+-----------+
  * </pre>
  *
- * <p>A key's hash gives its fingerprint and a window of slots. Keys that collide can only take each other's tags away.
- * A serial number returns after 2^40 entries, long after the sweeps have removed an outdated one.
+ * <p>A key's hash gives its fingerprint and a window of slots. A collision can outdate another key's entry, but never
+ * make an outdated one current. A serial number returns after 2^40 entries, long after the sweeps have removed an
+ * outdated one.
  */
 public final class EntryTags {
     /** No entry has this tag. */

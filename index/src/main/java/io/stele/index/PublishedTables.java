@@ -6,7 +6,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** The tables that readers see. Each reader announces those that it is in, so that none is freed under it. */
+/**
+ * The tables that readers see. Each reader announces the tables that it is reading, so that they are not freed
+ * meanwhile.
+ */
 final class PublishedTables {
     private static final long POLL_NS = 50_000;
 

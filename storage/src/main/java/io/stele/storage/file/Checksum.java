@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
  *
  * <p>The JDK needs an array or a {@link ByteBuffer} with a position. A buffer may be shared between threads, so each
  * instance keeps a duplicate of the last buffer it saw. Switching to another buffer allocates one small object. Not
- * thread-safe.
+ * thread-safe. The transport has a class of its own for this, because the two modules may not depend on each other.
  */
 public final class Checksum {
     private static final int SCRATCH_LENGTH = 4096;

@@ -60,7 +60,7 @@ final class BlockSupply {
         return freed.count() * blockBytes;
     }
 
-    /** Bytes that have become free after waiting, ever. */
+    /** The total of the bytes that were freed once no frozen state referred to them. */
     long releasedBytes() {
         return freed.released() * blockBytes;
     }

@@ -19,7 +19,7 @@ public final class BulkLoad implements AutoCloseable {
 
     private static final long SYNC_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** A sync covers a multiple of the first of these, which is longer than a folio, and at most the second. */
+    /** A sync covers a multiple of this length, which is longer than a folio, and at most {@link #SYNC_BYTES_MAX}. */
     private static final int SYNC_BYTES_MIN = 16 << 20;
 
     private static final int SYNC_BYTES_MAX = 256 << 20;

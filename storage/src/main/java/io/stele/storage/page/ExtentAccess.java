@@ -30,7 +30,9 @@ public final class ExtentAccess {
         reader.leave();
     }
 
-    /** Node thread, within a dry run: requests what {@link #copy} reads. False if the place is of no use to it. */
+    /**
+     * Node thread, within a dry run: requests what {@link #copy} reads. False if {@link #copy} could not use the place.
+     */
     public boolean fetch(ExtentPlace place) {
         return extents.fetch(place);
     }

@@ -242,7 +242,7 @@ public final class PageStore implements AutoCloseable {
         noteUseAtRest();
     }
 
-    /** Where nothing has changed since the last checkpoint, there are no older states to leave room for. */
+    /** If nothing has changed since the last checkpoint, the file needs no space for older states. */
     private void noteUseAtRest() {
         if (!epochs.isChangedSinceCheckpoint() && running == null) {
             shrinkTarget.noteUse();
@@ -342,7 +342,7 @@ public final class PageStore implements AutoCloseable {
         return accounts.ensureSpace(operations, bytes);
     }
 
-    /** A dry run of the current state. */
+    /** Creates a {@link DryRun} on the current state. */
     public DryRun newDryRun() {
         return new DryRun(pages);
     }

@@ -28,7 +28,7 @@ final class Reclaimer {
     /** A pass starts when a 16th of what the pages hold has been removed since the last. */
     private static final int REMOVED_SHARE = 16;
 
-    /** While the store is written to, a pass that changed nothing is repeated once a 64th of it has been freed. */
+    /** Under writes, a pass that changed nothing is repeated once a 64th of the store has been freed. */
     private static final int RETRY_SHARE = 64;
 
     private final BlockSupply supply;

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Lets other threads read extents from the mapping: an {@link ExtentAccess} for places that a cache holds, and an
  * {@link ExtentLoan} for places that the node hands over. Node thread, except where a method says otherwise.
  *
- * <p>A checksum only finds damage. These rules keep a reader from other bytes:
+ * <p>A checksum only finds damage. These rules keep a reader from copying the wrong bytes:
  *
  * <ul>
  *   <li>A freed extent stays allocated until its readers have left ({@link GracePeriods}). So it is not overwritten,
@@ -106,7 +106,7 @@ public final class SharedExtents {
         pages.blocksOfExtent(into.position, into.length); // throws unless it lies in the file
     }
 
-    /** Precedes freeing the extent that a value has left. */
+    /** Call when a value has moved, before its old extent is freed. */
     void onMoved() {
         moveCount.incrementAndGet();
     }

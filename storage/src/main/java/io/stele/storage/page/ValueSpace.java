@@ -81,7 +81,7 @@ final class ValueSpace {
         return (long) regionCount * regionBytes - liveBytes() - awaitingBytes();
     }
 
-    /** Bytes that have become free after waiting, ever. */
+    /** The total of the bytes that were freed once no frozen state or reader referred to them. */
     long releasedBytes() {
         return freed.released() * unitBytes;
     }

@@ -12,10 +12,10 @@ import java.util.SplittableRandom;
 public record ClusterOrigin(long id, Status status) {
     public static final int ID_BITS = 56;
 
-    /** That of a directory on which no member has run yet. */
+    /** The origin of a directory on which no member has run yet. */
     public static final ClusterOrigin UNDRAWN = new ClusterOrigin(0, Status.PROVISIONAL);
 
-    /** That of every cluster that a release without origins has created. */
+    /** The origin of every cluster that a release without origins has created. */
     public static final ClusterOrigin LEGACY = new ClusterOrigin(0, Status.LEGACY);
 
     /** The bits below the tag count handshakes and minutes, which is enough for centuries. */

@@ -5,12 +5,12 @@ package io.stele.storage.wal;
  *
  * @param logIndex an entry that is committed, and that was durable in this member's WAL
  * @param term that entry's term, which shows whether the WAL still holds it
- * @param coversAccess whether the member has enforced no change of access from a later entry
+ * @param coversAccess true if no later entry has changed the users or permissions that the member enforces
  */
 public record SavedCommit(long logIndex, long term, boolean coversAccess) {
-    /** That of a new data directory. */
+    /** The value in a new data directory. */
     public static final SavedCommit INITIAL = new SavedCommit(0, 0, true);
 
-    /** Says nothing. Releases up to 0.6.0 leave this behind at each start. */
+    /** No commit index is known. Releases up to 0.6.0 write this value at each start. */
     public static final SavedCommit UNKNOWN = new SavedCommit(0, 0, false);
 }

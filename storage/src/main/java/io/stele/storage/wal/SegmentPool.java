@@ -73,7 +73,10 @@ final class SegmentPool implements AutoCloseable {
         return segment != null ? segment : acquireSlowly(frameLength);
     }
 
-    /** Returns the first segment of a new log. The start waits for the zeros of a new file, so that is short. */
+    /**
+     * Returns the first segment of a new log. It is short, because the member's start waits until it is filled with
+     * zeros.
+     */
     synchronized WalSegment acquireFirst() {
         int length = context.segmentLength();
         int shortLength = Math.max(FIRST_LENGTH, BitUtil.align(length / 4, WalDescriptor.SEGMENT_LENGTH_MIN));

@@ -32,8 +32,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * number at 1016. It is written only above level 1: the first release refuses version 3, and must be able to open a
  * level 1 directory. Later versions must keep the magic, version, copy number and checksum where they are.
  *
- * <p>The 32 bits at 992 say, in the order of the peers, which told their number while their origin was provisional.
- * Releases up to 0.6.0 write zeros there.
+ * <p>The 32 bits at 992 have one bit for each peer, in order. It is set if the peer reported its incarnation while its
+ * origin was provisional. Releases up to 0.6.0 write zeros there.
  *
  * <p>The {@link SavedCommit} has its index at 996 and its term at 1004, in versions 2 and 3. Bit 63 of the index is
  * {@code coversAccess}. Releases up to 0.6.0 write zeros there.

@@ -39,7 +39,10 @@ public final class Wal implements AutoCloseable {
     private static final int BATCH_LENGTH = 256 * 1024;
     private static final int STAGING_LENGTH = 1024 * 1024;
 
-    /** This part of a segment is for the entries that are on their way when {@link #awaitsSegment} turns true. */
+    /**
+     * The end of a segment is reserved for the entries that are already in flight when {@link #awaitsSegment} turns
+     * true.
+     */
     private static final int LAST_PART = 16;
 
     /** The unit in which file systems usually write. */
@@ -175,7 +178,7 @@ public final class Wal implements AutoCloseable {
 
     /**
      * Whether an entry should be taken now, behind {@code unwrittenBytes} of records that will be appended first. If
-     * not, {@link #append} would have to create a segment that waiting will bring.
+     * not, {@link #append} would have to create the segment that the pool thread is about to provide.
      */
     public boolean admits(int unwrittenBytes, int length) {
         if (canAppend(unwrittenBytes + length)) {

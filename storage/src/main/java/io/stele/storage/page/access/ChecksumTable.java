@@ -9,12 +9,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Checksums kept off heap, outside the page file, of the pages read or written since the store was opened: one for
  * each sealed page, and one for each sector of {@value #SECTOR_BYTES} bytes. 0 means unknown.
  *
- * <p>Sector checksums take 1/64 of a region. Beyond the limit only regions with unsealed pages have them. The node
- * thread writes the table, except that a checkpoint records the pages it seals; any thread reads it.
+ * <p>The node thread writes the table, except that a checkpoint records the pages it seals; any thread reads it.
  *
  * <p>Readers may still hold dropped checksums, so only the garbage collector frees them, and it rarely runs. A region
- * therefore takes its dropped checksums back while they exist. They are still valid: its pages were sealed, and a new
- * page needs them back first.
+ * therefore reuses its dropped checksums if they have not been collected yet. They are still valid, because all its
+ * pages were sealed, and no new page is written there before the region has checksums again.
  *
  * <p>Sector checksums take 1/64 of the pages in use, off-heap, up to an eighth of the heap limit. That covers 2 GiB of
  * pages by default. Beyond it, pages are verified whole on each use. Regions with pages newer than the last checkpoint

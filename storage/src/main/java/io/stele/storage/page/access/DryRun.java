@@ -6,28 +6,31 @@ import io.stele.storage.page.io.PageCachePolicy;
 /**
  * Finds the blocks that an operation needs and the page cache lacks, without waiting for the disk. Node thread.
  *
- * <p>A dry run runs lookups that change nothing. A lookup that meets an uncached block ends there, and a reader thread
- * reads the block. The caller asks again when those reads have ended, and executes its operation once nothing is
- * missing. The operation does not depend on its dry run: a block that the dry run overlooked, or that has been
- * evicted since, only makes the node thread wait. A cursor that a dry run has used must seek again.
+ * <p>A dry run does an operation's lookups, and changes nothing. A lookup that meets an uncached block ends there, and
+ * a reader thread reads the block. The caller asks again when those reads have ended, and executes its operation once
+ * nothing is missing. The operation does not depend on its dry run: a block that the dry run overlooked, or that has
+ * been evicted since, only makes the node thread wait. A cursor that a dry run has used must seek again.
  *
  * <p>When each kind of work gets a dry run, and what happens while it waits:
  *
  * <ul>
  *   <li>Get, read-only transaction, first slice of a list or label query: Before it begins. It is parked, then
  *       authorized again, and reads the state of that moment. Later requests of its connection may overtake it.
- *   <li>Later slices: Each; after a miss, eight slices' worth. The read keeps its revision.
+ *   <li>Later slices: Before each one. After a miss, eight slices are read ahead. The read keeps its revision.
  *   <li>Log entry, also in a WAL replay: From its append on, up to 256 entries ahead. The reads overlap the fsync.
  *       Entries apply in order, so later ones wait.
  *   <li>Watch events from the history, previous values: Each batch. The watchers' cursor stays.
- *   <li>Sweep, relocation, scrub: Each step. The task rests.
+ *   <li>Sweep, relocation, scrub: Each step. The task pauses.
  *   <li>Snapshot, backup, {@code HashKV}: About 4 MiB ahead ({@code ScanReadAhead}). The transfer pauses.
  * </ul>
  *
  * <p>The reads of log entries go first, and clients take turns: see {@code ReadOrder}.
  */
 public final class DryRun {
-    /** Then the operation runs and waits: it needs more blocks than stay cached, or a long chain of them. */
+    /**
+     * After so many dry runs the operation runs anyway, and waits for the disk. It needs more blocks than stay cached,
+     * or a long chain of them.
+     */
     public static final int ROUNDS_MAX = 64;
 
     private final Pages pages;
@@ -97,11 +100,11 @@ public final class DryRun {
     /** Within a dry run: whether the operation has to wait anyway, so that it may as well look further ahead. */
     public boolean hasMissed() {
         Fetch fetch = pages.residency().fetch();
-        fetch.isComplete &= !fetch.isWaiting(); // the caller goes another way than the operation will
+        fetch.isComplete &= !fetch.isWaiting(); // the dry run may take another path than the operation will
         return fetch.isWaiting();
     }
 
-    /** Within a dry run: asks for another dry run after a wait, because the operation may then go another way. */
+    /** Within a dry run: asks for another dry run after a wait, because the operation may then take another path. */
     public void repeatAfterWait() {
         pages.residency().fetch().isComplete = false;
     }

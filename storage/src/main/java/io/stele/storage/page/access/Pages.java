@@ -36,7 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * view.
  */
 public final class Pages {
-    /** Longer pages are rare, and say nothing about the next one. */
+    /** Longer pages are rare, so they are not used to estimate the length of the next page. */
     private static final int USUAL_BYTES_MAX = 32 * 1024;
 
     /** Limits the pages that a bulk load keeps open, because every page access searches their list. */
@@ -147,7 +147,9 @@ public final class Pages {
         return map == null;
     }
 
-    /** Checks a reference to a page of the current state, and the page on first touch. Precedes every other use. */
+    /**
+     * Checks a reference to a page of the current state, and the page on first touch. Call it before every other use.
+     */
     public void check(int block, int crc, int treeId, int level) {
         if (block >= blockCount || block < 0) {
             throw corrupt(block, "lies outside of the file");
@@ -303,7 +305,7 @@ public final class Pages {
         return isInBatch;
     }
 
-    /** Has the page's deferred checksums computed. */
+    /** Computes the checksums that guards have deferred for the page. */
     void releaseGuards(int block) {
         for (int i = 0; i < holders.size(); i++) {
             if (holders.get(i).holds(block)) {

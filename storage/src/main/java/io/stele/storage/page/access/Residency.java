@@ -82,7 +82,7 @@ public final class Residency {
         }
     }
 
-    /** A reader thread's failure may have passed, or may concern another block, so the node thread tries once more. */
+    /** A reader thread's failure may be transient, or may concern another block, so the node thread tries once more. */
     private boolean isCached(int block, int count) {
         if (cache.reads().isRequested(block)) {
             return false;

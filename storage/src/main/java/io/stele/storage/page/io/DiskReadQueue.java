@@ -37,7 +37,7 @@ public final class DiskReadQueue {
     private final Queue<BlockRead> ended = new ConcurrentLinkedQueue<>();
     private final IntHashSet failedBlocks = new IntHashSet();
 
-    /** Stands in for the waiter of reads that nothing waits for yet. */
+    /** Owns the read-ahead, for which no operation waits yet. */
     private final Fetch readAhead = new Fetch();
 
     private Executor readers;
@@ -76,7 +76,9 @@ public final class DiskReadQueue {
                 || (fetch.isWaiting() && isFullFor(fetch));
     }
 
-    /** Other clients' backlog must keep out neither the log nor a client that has none, so those have higher limits. */
+    /**
+     * The log and a client without queued reads have higher limits, so that other clients' backlog cannot block them.
+     */
     private boolean isFullFor(Fetch fetch) {
         int multiple = Math.max(byBlock.size() / BLOCKS_MAX, waitCount / WAITS_MAX);
         return multiple > 0 && multiple >= (fetch.isOfLog() ? 3 : order.hasLine(fetch.owner) ? 1 : 2);
@@ -263,7 +265,7 @@ public final class DiskReadQueue {
         for (Fetch waiter : read.waiters) {
             waiter.isComplete &= read.hasSucceeded;
             if (waiter.reads.size() == 1) {
-                order.remove(waiter); // others' turns may have started all its reads
+                order.remove(waiter); // other owners' turns may have started all reads of this fetch
             }
             waiter.onReadEnded(read);
         }

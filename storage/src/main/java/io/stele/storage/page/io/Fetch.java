@@ -28,7 +28,9 @@ public final class Fetch {
     /** Dry runs in a row that have missed. */
     public int roundCount;
 
-    /** Whether the last dry run saw all that the operation needs, so that none has to follow its reads. */
+    /**
+     * Whether the last dry run saw all that the operation needs, so that no further dry run is needed after its reads.
+     */
     public boolean isComplete;
 
     /** The queue that it has last waited in; null if none. */

@@ -6,8 +6,9 @@ import java.util.concurrent.Executor;
 
 /**
  * Everything that depends on whether the page file is in the kernel's page cache. The store turns cold when the node
- * thread has had to wait for the disk. Operations then get a {@code DryRun} first, and free
- * blocks are overwritten instead of read. It is warm again once dry runs have long missed nothing. Node thread.
+ * thread has had to wait for the disk. Operations then get a {@code DryRun} first, and free blocks are overwritten
+ * instead of read. It is warm again once dry runs have found {@link #HITS_UNTIL_WARM} blocks in a row cached. Node
+ * thread.
  */
 public final class PageCachePolicy {
     /** The reads that run at once, and so the reader threads that are needed. */
@@ -101,7 +102,7 @@ public final class PageCachePolicy {
         return Math.abs(cycleActiveNs - sampledActiveNs) >= SAMPLE_INTERVAL_NS ? sample() : isCold();
     }
 
-    /** Ends all waits. Must precede closing a store whose waiters live on. */
+    /** Ends all waits. Call it before closing a store whose waiting operations continue. */
     public void abandonReads() {
         reads.abandon();
     }

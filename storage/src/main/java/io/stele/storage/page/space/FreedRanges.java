@@ -31,7 +31,7 @@ public final class FreedRanges {
         return waiting;
     }
 
-    /** Blocks or units that have become free after waiting, ever. */
+    /** The total of the blocks or units that {@link #release} has freed. */
     public long released() {
         return released;
     }
