@@ -45,7 +45,8 @@ final class ContextFile {
     }
 
     /**
-     * Other endpoints with TLS may be further members. They see the certificate only if the context's CA signed theirs.
+     * Other endpoints with TLS may be further members of this cluster. The client presents its certificate to them only
+     * if the context's CA has signed theirs.
      */
     private static boolean describesAnotherCluster(Map<String, String> values) {
         for (String endpoint :

@@ -207,7 +207,10 @@ public final class Experiment implements AutoCloseable {
                 .withInvalid(lostKeys(result) ? List.of(KEYS_MISSING) : List.of());
     }
 
-    /** Reading a missing key is cheap. A stale member or a taken lock also gives empty replies, hence the count. */
+    /**
+     * Reading a missing key is cheap. The keys are counted again, because a stale member or a taken lock also gives
+     * empty replies.
+     */
     private boolean lostKeys(PhaseResult result) {
         if (!loads()) {
             return workload.mix().needsData()
@@ -236,7 +239,7 @@ public final class Experiment implements AutoCloseable {
         return List.of();
     }
 
-    /** Returns what gives the members' stage times from now until it is called. */
+    /** Returns a supplier of the members' stage times between now and its call. */
     public Supplier<List<Stage>> watchStages() {
         Map<String, ScrapedMetrics> before = target.metrics();
         return () -> Stage.between(before, target.metrics());

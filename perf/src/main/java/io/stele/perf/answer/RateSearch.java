@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /**
- * How much can the cluster take? Doubles the rate until a run fails, and then bisects. One stall must not end the
- * climb, so a rate that does not pass at once is decided by the best of three runs.
+ * Finds the highest rate that the cluster sustains. It doubles the rate until a run fails, and then bisects. One stall
+ * must not end the search, so a rate that does not pass at once is decided by the best of three runs.
  */
 public final class RateSearch {
     private static final double PRECISION = 0.05;

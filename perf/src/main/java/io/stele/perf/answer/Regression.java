@@ -21,8 +21,9 @@ import org.apache.commons.math3.distribution.TDistribution;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * Is the candidate worse than the baseline? A figure has regressed if it is worse by more than the tolerance even at
- * the kind end of its confidence interval. The interval is Student's, over the logarithms of the samples.
+ * Decides whether the candidate is worse than the baseline. A figure has regressed if it is worse by more than the
+ * tolerance even at the favourable end of its confidence interval. The interval is Student's, over the logarithms of
+ * the samples.
  */
 public final class Regression {
     public static final int SAMPLES_MIN = 3;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Does the cluster carry the load? */
+/** Decides from a run's result and its thresholds whether the cluster sustains the load. */
 public final class VerdictRule {
     private static final String CLOSED_LOOP =
             "a closed loop sends nothing while it waits, so its percentiles hide how many requests a stall would"

@@ -50,7 +50,8 @@ final class LoadCommand extends GuardedCommand {
                 experiment.keep();
             }
             if (workload.thresholds().isEmpty()) {
-                return isComplete ? 0 : 1; // no question was asked, and scripts that only want load rely on this
+                // There is no threshold to check, and scripts that only want load rely on this.
+                return isComplete ? 0 : 1;
             }
             return summary.verdict().exitCode();
         }

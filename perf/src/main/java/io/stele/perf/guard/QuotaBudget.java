@@ -41,7 +41,7 @@ final class QuotaBudget {
     /** By how much the largest member exceeded the one that gives the status. Any member raises the alarm. */
     private final long excess;
 
-    /** A store's size lags behind its writes, so it is trusted for those before the previous refresh. */
+    /** A store's reported size lags behind, so it is assumed to include only the writes before the previous refresh. */
     private long writtenBefore;
 
     private long writesBefore;
@@ -96,8 +96,8 @@ final class QuotaBudget {
     }
 
     /**
-     * Other runs spend the same space, so a run that writes fast also looks after each percent of the quota. While the
-     * store does not answer, the limit stays. A run that is not writing sends no request.
+     * Other runs spend the same space, so a run that writes fast also refreshes whenever it has written one percent of
+     * the quota. While the store does not answer, the limit stays. A run that is not writing sends no request.
      */
     void onTick(long nowNs) {
         long writtenNow = written.sum();

@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 
 /** Decides whether a phase has measured the generator instead of the server. */
 final class GeneratorWatch {
-    /** The scheduler of a busy host delays a thread by less. */
+    /** A shorter delay is normal scheduling on a busy host, and does not count as a pause. */
     private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A disturbance of this share of a run moves its p99. */
@@ -30,17 +30,20 @@ final class GeneratorWatch {
         cpuBeforeNs = clock.threadCpuNs();
     }
 
-    /** The pacer runs so much later than it meant to. */
+    /** Records by how much the pacer has overslept. */
     void onAwake(long lateNs) {
         pausedNs += lateNs >= PAUSE_MIN_NS ? lateNs : 0;
     }
 
-    /** An operation that did not wait for a slot is sent so long after it was due. */
+    /** Records how late an operation was sent, although it did not wait for a slot. */
     void onSent(long lateNs) {
         lateCount += lateNs >= PAUSE_MIN_NS ? 1 : 0;
     }
 
-    /** No more load is offered. A thread's share of less time than a pause says nothing. */
+    /**
+     * No more load is offered. A very short phase counts as {@link #PAUSE_MIN_NS} long, so that no thread looks busy by
+     * chance.
+     */
     void onOffered(long elapsedNs) {
         long busiestNs = clock.threadCpuNs().entrySet().stream()
                 .mapToLong(thread -> thread.getValue() - cpuBeforeNs.getOrDefault(thread.getKey(), 0L))

@@ -10,7 +10,7 @@ import org.HdrHistogram.Recorder;
 
 /** The outcome of every operation of a phase, by seconds. Any thread records, and one at a time closes intervals. */
 final class Ledger {
-    /** A last moment shorter than this would be drawn as a jump. */
+    /** A last interval shorter than this is not sampled, because the chart would show it as a spike. */
     private static final long SAMPLE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Phase phase;

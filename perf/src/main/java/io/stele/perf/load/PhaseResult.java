@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a phase came to. The latencies include the operations that failed, got no reply or were never sent.
+ * The result of a phase. The latencies include the operations that failed, got no reply or were never sent.
  *
  * @param startedAtMs when it began, as the wall clock had it.
  * @param seconds for how long load was offered, or until the last reply if that came later.
@@ -71,7 +71,7 @@ public record PhaseResult(
         return seconds == 0 ? 0 : (double) counts.operations / seconds;
     }
 
-    /** Whether an open loop missed its rate. The way of the last reply is not held against it. */
+    /** Whether an open loop missed its rate. The latency of the last reply does not count as lag. */
     public boolean isBehind() {
         return counts.unsent > 0 || isBehind(counts.operations, offered, seconds, service);
     }

@@ -138,7 +138,7 @@ final class PhaseRun {
         return !isInterrupted && !isOutOfSpace && !isStalled;
     }
 
-    /** Notices an interrupt, and a pause since the last look. */
+    /** Checks for an interrupt, and for a pause since the last check. */
     private void look() {
         long nowNs = nowNs();
         generator.onAwake(nowNs - expectedNs);

@@ -12,8 +12,8 @@ import org.HdrHistogram.Recorder;
 
 /**
  * Applies the rules of a {@link PhaseRun} to a run that has its own loops. An interrupt or the quota stops the run,
- * which can then report what it has, and a {@link GeneratorWatch} judges each measurement. Only the run's thread calls
- * it.
+ * which can then report what it has, and a {@link GeneratorWatch} validates each measurement. Only the run's thread
+ * calls it.
  */
 public final class Supervisor {
     /** A part of a run. */

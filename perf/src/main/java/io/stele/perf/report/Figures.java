@@ -7,7 +7,7 @@ import java.util.stream.DoubleStream;
 public final class Figures {
     private Figures() {}
 
-    /** {@code 105 µs}, {@code 1.23 ms}, {@code 2.50 s}: three digits that matter. */
+    /** {@code 105 µs}, {@code 1.23 ms}, {@code 2.50 s}: three significant digits. */
     public static String time(double ns) {
         if (ns < 999.5) {
             return String.format(Locale.ROOT, "%.0f ns", ns);

@@ -21,7 +21,7 @@ import org.HdrHistogram.Histogram;
  * One run: {@code summary.json}. Everything that a page or a comparison shows comes from here.
  *
  * @param version    of this layout.
- * @param scenario   what was done over and over.
+ * @param scenario the operation that was repeated.
  * @param server     the server's name and version.
  * @param load       the load in words.
  * @param startedAt  when the measurement began.
@@ -86,7 +86,7 @@ public record Summary(
     public record Subject(
             String scenario, String server, List<String> members, String load, Map<String, String> options) {}
 
-    /** Puts a result together with what it is the result of; {@code disk} may be null. */
+    /** Combines a result with the description of its run; {@code disk} may be null. */
     public static Summary of(
             Subject subject,
             Map<String, String> machine,

@@ -40,7 +40,8 @@ public final class Connection implements AutoCloseable {
     }
 
     /**
-     * The buffer for a list that arrives faster than it is printed. A shorter list completes however slow its reader.
+     * The buffer for a list that arrives faster than it is printed. A shorter list completes no matter how slowly the
+     * output is read.
      */
     private static final int UNTAKEN_KB_MAX = 128 * 1024;
 

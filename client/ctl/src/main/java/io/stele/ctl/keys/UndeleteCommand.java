@@ -217,7 +217,10 @@ public final class UndeleteCommand {
         return List.of();
     }
 
-    /** Returns the pair that it has replaced, or null. A lease for which the put has no room follows it. */
+    /**
+     * Returns the pair that it has replaced, or null. If the lease would make the put too long, a second put attaches
+     * it.
+     */
     private KeyValue put(KeyValue pair) {
         KvClient kv = destination.client().kv();
         PutOptions leased = PutOptions.DEFAULT.withLease(pair.lease());

@@ -175,7 +175,7 @@ public final class SpaceRun {
         }
     }
 
-    /** Latency counts from the send, because the pacer's lateness is not the store's. */
+    /** Latency counts from the send, because a late pacer is not the store's fault. */
     private Histogram aSecondOfPuts(LoadKeys kept) throws InterruptedException {
         Phase light = new Phase(
                 Mix.of(Operation.PUT),
